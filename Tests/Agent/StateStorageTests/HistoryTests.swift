@@ -205,10 +205,18 @@ import Testing
     }
 
     @Test func aLineReadsAsItWasWritten() throws {
-        let origin = HistoryItem.Origin(
+        var origin = HistoryItem.Origin(
             index: 7, time: 8, host: "pve1", user: "root", login: "änne", cause: "a \"test\"\n",
             comment: "back\\slash")
+        origin.updateKey = "router"
+        origin.requester = "foreman"
+        var state = HistoryValues.State(
+            name: "a", host: "b", holder: "c", mac: "d", aliases: ["e", "f"], addresses: ["g"])
+        (state.reverseName, state.link, state.note) = ("h", "i", "\"j\"")
         for item in [
+            HistoryItem(
+                origin, .init(.entry, key: "k", part: "p", before: .init(), after: state), "x"),
+            HistoryItem(origin, .init(.entry, before: .init(addresses: ["g"])), "x"),
             HistoryItem(
                 origin, .record, "www", from: ["1", "2"], to: ["\u{1}"], zone: "example.com.",
                 name: "www.example.com.", address: "10.0.0.1", guest: 101),

@@ -14,7 +14,11 @@ extension FakeService {
                     person, .record, "www.example.com. A", from: ["10.0.0.1"], to: ["10.0.0.2"],
                     zone: "example.com.", name: "www.example.com."),
                 HistoryItem(
-                    agent, .guest, "guest 101", from: ["web1 on pve1"], to: ["web1 on pve2"],
+                    agent,
+                    .init(
+                        .guest, before: .init(name: "web1", host: "pve1"),
+                        after: .init(name: "web1", host: "pve2")), "guest 101",
+                    from: ["web1 on pve1"], to: ["web1 on pve2"],
                     guest: 101),
             ].filter { $0.index > query.after ?? 0 },
             begins: time - 86_400, gaps: [HistoryGap(after: 7, until: 9, time: time - 3_600)],

@@ -19,6 +19,12 @@ extension PlannedEdit<RecordChangeAnswer> {
             let outcome = RecordChangeAnswer.Outcome(rawValue: result.outcome.rawValue) ?? .done
             var answer = review.answer(outcome, index: result.index, remarks: remarks) { lines[$0] }
             if command != nil { answer.add(leases) }
+            let listed = Set(answer.differences.map { [$0.name, $0.type] })
+            let consequences = result.items.prefix(EditAnswer.listed).filter {
+                $0.kind != .record || !listed.contains([$0.name ?? "", $0.values?.key ?? ""])
+            }
+            answer.consequences =
+                consequences.isEmpty ? nil : consequences.map(EditAnswer.Change.init)
             if let zone, outcome == .done {
                 answer.canUndo = state.reversibleVersion(of: zone).map {
                     $0 == result.index && !state.isUndone(zone)

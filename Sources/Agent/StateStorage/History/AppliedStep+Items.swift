@@ -16,14 +16,14 @@ extension AppliedStep {
             items += unpublished.items(origin, since: former, besides: Set(sets.map(\.key)))
         }
         items += newZones.map {
-            HistoryItem(origin, .zone, "zone \($0)", to: ["served"], zone: "\($0)")
+            HistoryItem(origin, .init(.zone), "zone \($0)", to: ["served"], zone: "\($0)")
         }
         items += lostZones.map {
-            HistoryItem(origin, .zone, "zone \($0)", from: ["served"], zone: "\($0)")
+            HistoryItem(origin, .init(.zone), "zone \($0)", from: ["served"], zone: "\($0)")
         }
         items += authorities.map { apex, former, present in
             HistoryItem(
-                origin, .zone, "SOA of \(apex)", from: former.phrases, to: present.phrases,
+                origin, .init(.soa), "SOA of \(apex)", from: former.phrases, to: present.phrases,
                 zone: "\(apex)")
         }
         items += sets.map { $0.item(origin) }
@@ -31,7 +31,9 @@ extension AppliedStep {
         items += devices.map { HistoryItem(origin, device: $0) }
         if furtherSets > 0 {
             items.append(
-                HistoryItem(origin, .record, "\(furtherSets) further record sets", to: ["changed"]))
+                HistoryItem(
+                    origin, .init(.furtherRecordSets), "\(furtherSets) further record sets",
+                    to: ["changed"]))
         }
         return items
     }
@@ -41,6 +43,12 @@ extension AppliedStep {
             index: index, time: command.timeSeconds, host: node, cause: cause,
             author: command.author)
         origin.comment = comment
+        switch command.body {
+        case .keyed(.update(let update)): origin.updateKey = update.keyName
+        case .provisionRecord(let provision): origin.requester = provision.requester
+        case .reserveAddress(let reservation, _): origin.requester = reservation.requester
+        default: break
+        }
         return origin
     }
 
@@ -98,7 +106,10 @@ extension AppliedStep {
     private func ownItems(_ origin: HistoryItem.Origin) -> [HistoryItem] {
         switch command.body {
         case .found(let id, let founder):
-            [HistoryItem(origin, .cluster, "cluster \(id)", to: [founder?.name ?? "founded"])]
+            [
+                HistoryItem(
+                    origin, .init(.founding), "cluster \(id)", to: [founder?.name ?? "founded"])
+            ]
         case .reportGuests(let reports):
             reports.compactMap { item(origin, $0) } + addressItems(origin)
         case .reportGone(let ids): ids.compactMap { item(origin, gone: $0) } + addressItems(origin)
@@ -111,12 +122,17 @@ extension AppliedStep {
             .raiseLevel, .turnClockBack, .settleTransfers:
             [clusterItem(origin)].compactMap(\.self)
         case .restoreBackup:
-            [HistoryItem(origin, .cluster, "backup", to: ["restored"])] + settingItems(origin)
+            [HistoryItem(origin, .init(.restore), "backup", to: ["restored"])]
+                + settingItems(origin)
         case .claim, .settleClaim, .allocate: claimItems(origin)
         case .reserveAddress, .freeAddress: [reservationItem(origin)].compactMap(\.self)
         case .signZone(let order): keyItems(origin, order.apex, order.keys)
         case .keyed(.replaceSecret(let name, _)):
-            [HistoryItem(origin, .setting, "key \(name)", from: ["old secret"], to: ["new secret"])]
+            [
+                HistoryItem(
+                    origin, .init(.updateKeySecret), "key \(name)", from: ["old secret"],
+                    to: ["new secret"])
+            ]
         case .keyed(.update(let update)): items(origin, update)
         case .unsignZone(let apex, _): keyItems(origin, apex, [])
         case .reportHosts, .advance, .recordWrites, .markPending, .reportSDN, .reportMember,
@@ -142,32 +158,37 @@ extension AppliedStep {
         switch command.body {
         case .approve(let provider, let zone):
             HistoryItem(
-                origin, .publishing, zone.isEmpty ? provider : "\(zone) at \(provider)",
+                origin, .init(.publishing), zone.isEmpty ? provider : "\(zone) at \(provider)",
                 to: ["approved"], zone: zone.isEmpty ? nil : zone)
-        case .releaseBrake(.zones): HistoryItem(origin, .publishing, "the brake", to: ["released"])
+        case .releaseBrake(.zones):
+            HistoryItem(origin, .init(.publishing), "the brake", to: ["released"])
         case .releaseBrake(.provider(let provider, let zone)):
             HistoryItem(
-                origin, .publishing, "the brake for \(zone) at \(provider)", to: ["released"],
+                origin, .init(.publishing), "the brake for \(zone) at \(provider)",
+                to: ["released"],
                 zone: zone)
         case .pausePublishing(let isPaused):
             HistoryItem(
-                origin, .publishing, "writing to providers",
+                origin, .init(isPaused ? .publishing : .publishingResumed), "writing to providers",
                 from: [isPaused ? "on" : "paused"], to: [isPaused ? "paused" : "on"])
         // Importing a zone also restores a serial, which is no restore of a backup.
         case .restoreState(let restoration) where !restoration.claims.isEmpty:
             HistoryItem(
-                origin, .cluster, "backup",
+                origin, .init(.restore), "backup",
                 to: [Wording.count(restoration.claims.count, "claim") + " restored"])
         case .allowReplacement(let name):
-            HistoryItem(origin, .cluster, "member \(name)", to: ["may be replaced"])
+            HistoryItem(
+                origin, .init(.replacementAllowed), "member \(name)", to: ["may be replaced"])
         case .settleTransfers(let verdicts, isApproval: true):
             verdicts.byZone.keys.min().map {
                 HistoryItem(
-                    origin, .publishing, "\($0) at secondaries", to: ["may be unsigned"],
+                    origin, .init(.unsignedZoneAllowed), "\($0) at secondaries",
+                    to: ["may be unsigned"],
                     zone: "\($0)")
             }
-        case .turnClockBack: HistoryItem(origin, .cluster, "time", to: ["set back"])
-        case .raiseLevel(let level): HistoryItem(origin, .cluster, "level", to: ["\(level)"])
+        case .turnClockBack: HistoryItem(origin, .init(.clock), "time", to: ["set back"])
+        case .raiseLevel(let level):
+            HistoryItem(origin, .init(.level, key: "\(level)"), "level", to: ["\(level)"])
         default: nil
         }
     }
@@ -176,7 +197,8 @@ extension AppliedStep {
         guard let former = context.settings, let settings else { return [] }
         return settings.differences(from: former).map { key, ours, theirs in
             HistoryItem(
-                origin, .setting, key, from: theirs.map { [$0] } ?? [], to: ours.map { [$0] } ?? [])
+                origin, .init(setting: key), key, from: theirs.map { [$0] } ?? [],
+                to: ours.map { [$0] } ?? [])
         }
     }
 
@@ -201,17 +223,18 @@ extension AppliedStep {
         switch command.body {
         case .reserveAddress(let reservation, _):
             return HistoryItem(
-                origin, .claim, "address \(reservation.address)", to: ["\(reservation.key)"],
+                origin, .init(.claim, after: .init(holder: "\(reservation.key)")),
+                "address \(reservation.address)", to: ["\(reservation.key)"],
                 address: "\(reservation.address)")
         case .freeAddress(let end):
             switch end.subject {
             case .address(let address):
                 return HistoryItem(
-                    origin, .claim, "address \(address)", from: ["reserved"],
+                    origin, .init(.claim), "address \(address)", from: ["reserved"],
                     address: "\(address)")
             case .key(let key):
                 return HistoryItem(
-                    origin, .claim, "address of \(key) in \(end.pool)", from: ["reserved"])
+                    origin, .init(.claim), "address of \(key) in \(end.pool)", from: ["reserved"])
             }
         default: return nil
         }
@@ -227,7 +250,7 @@ extension AppliedStep {
             let to = present[tag]?.text
             guard from != to else { return nil }
             return HistoryItem(
-                origin, .key, "key \(tag) of \(apex)", from: from.map { [$0] } ?? [],
+                origin, .init(.dnssecKey), "key \(tag) of \(apex)", from: from.map { [$0] } ?? [],
                 to: to.map { [$0] } ?? [], zone: "\(apex)", name: "\(apex)")
         }
     }
@@ -244,22 +267,27 @@ extension AppliedStep {
         let past = context.guests[guest.id]
         let former = past.flatMap { $0.isGone ? nil : Self.place($0.name, $0.node) }
         guard former != present else { return nil }
+        let values = HistoryValues(
+            .guest, before: past.flatMap { $0.isGone ? nil : .init(name: $0.name, host: $0.node) },
+            after: .init(name: guest.name, host: guest.node))
         return HistoryItem(
-            origin, .guest, "guest \(guest.id.vmid)", from: former.map { [$0] } ?? [],
+            origin, values, "guest \(guest.id.vmid)", from: former.map { [$0] } ?? [],
             to: [present], guest: guest.id.vmid)
     }
 
     private func item(_ origin: HistoryItem.Origin, gone id: GuestID) -> HistoryItem? {
         guard let past = context.guests[id] else { return nil }
         return HistoryItem(
-            origin, .guest, "guest \(id.vmid)",
+            origin, .init(.guest, before: .init(name: past.name, host: past.node)),
+            "guest \(id.vmid)",
             from: [Self.place(past.name, past.node)] + past.aliases.map { "alias \($0)" },
             to: ["destroyed"], guest: id.vmid)
     }
 
     private func item(_ origin: HistoryItem.Origin, _ hiding: GuestHiding) -> HistoryItem {
         HistoryItem(
-            origin, .guest, "guest \(hiding.guest.vmid)",
+            origin, .init(hiding.isHidden ? .guestHidden : .guestShown),
+            "guest \(hiding.guest.vmid)",
             from: [hiding.isHidden ? "shown" : "hidden"],
             to: [hiding.isHidden ? "hidden" : "shown"], guest: hiding.guest.vmid)
     }
@@ -273,11 +301,14 @@ extension AppliedStep {
         ) -> [HistoryItem] {
             these.sorted { $0.key < $1.key }.flatMap { id, guest in
                 let user = ["guest \(id.vmid)" + (guest.name.map { " (\($0))" } ?? "")]
+                let state = HistoryValues.State(name: guest.name)
+                let values = HistoryValues(
+                    .guestAddress, before: areNew ? nil : state, after: areNew ? state : nil)
                 return guest.addresses.subtracting(others[id]?.addresses ?? [])
                     .filter { !$0.address.isLinkLocal }.sorted().prefix(AddressLimit.count)
                     .map { address in
                         HistoryItem(
-                            origin, .guest, "address \(address)", from: areNew ? [] : user,
+                            origin, values, "address \(address)", from: areNew ? [] : user,
                             to: areNew ? user : [], address: "\(address.address)", guest: id.vmid)
                     }
             }
@@ -296,8 +327,16 @@ extension AppliedStep {
 extension AppliedStep.SetChange {
     fileprivate func item(_ origin: HistoryItem.Origin) -> HistoryItem {
         let (from, to) = RecordSet.lines(former, present)
+        let state = { (set: RecordSet?) in
+            set.flatMap {
+                [.a, .aaaa].contains(key.type)
+                    ? HistoryValues.State(addresses: $0.presentations) : nil
+            }
+        }
+        let values = HistoryValues(
+            .recordSet, key: "\(key.type)", before: state(former), after: state(present))
         return HistoryItem(
-            origin, .record, "\(key.owner) \(key.type)", from: from, to: to, zone: "\(zone)",
+            origin, values, "\(key.owner) \(key.type)", from: from, to: to, zone: "\(zone)",
             name: "\(key.owner)", address: address?.description, guest: guest)
     }
 }
@@ -305,15 +344,38 @@ extension AppliedStep.SetChange {
 extension HistoryItem {
     fileprivate init(_ origin: Origin, device: DeviceTable.Change) {
         let mac = ["\(device.mac)"]
+        let state = HistoryValues.State(mac: "\(device.mac)")
         self.init(
-            origin, .device, "device at \(device.address)", from: device.isNew ? [] : mac,
+            origin,
+            .init(.device, before: device.isNew ? nil : state, after: device.isNew ? state : nil),
+            "device at \(device.address)", from: device.isNew ? [] : mac,
             to: device.isNew ? mac : [], address: "\(device.address.address)")
     }
 
     fileprivate init(_ origin: Origin, claim: Claim, from: String?, to: String?) {
+        let isInterim =
+            origin.cause == "addresses add"
+            && claim.key.text.hasPrefix(EntryRequest.claimKeyPrefix)
+        let values = HistoryValues(
+            isInterim ? .interimClaim : .claim, before: from.map { .init(holder: $0) },
+            after: to.map { .init(holder: $0) })
         self.init(
-            origin, .claim, "address \(claim.address)", from: from.map { [$0] } ?? [],
+            origin, values, "address \(claim.address)", from: from.map { [$0] } ?? [],
             to: to.map { [$0] } ?? [], address: "\(claim.address)")
+    }
+}
+
+extension HistoryValues {
+    /// The values of a setting with this key, such as `dns.ttl_guest` or `network.lan.vlan`.
+    fileprivate init(setting key: String) {
+        let parts = key.split(separator: ".", omittingEmptySubsequences: false)
+        guard parts.count > 2, parts.first == "network", let field = parts.last else {
+            self.init(.setting)
+            return
+        }
+        self.init(
+            .networkSetting, key: parts.dropFirst().dropLast().joined(separator: "."),
+            part: String(field))
     }
 }
 

@@ -16,7 +16,8 @@ extension AppliedStep {
         return Set(former.keys).union(covered.keys).filter { former[$0] != covered[$0] }.sorted()
             .map { key in
                 HistoryItem(
-                    origin, .record, "\(key.owner) \(key.type)", from: former[key] ?? [],
+                    origin, .init(.unpublishedRecordSet, key: "\(key.type)"),
+                    "\(key.owner) \(key.type)", from: former[key] ?? [],
                     to: covered[key] ?? [], zone: "\(update.zone)", name: "\(key.owner)")
             }
     }

@@ -1,3 +1,4 @@
+import Problems
 import ClusterState
 import Control
 import Inventory
@@ -21,34 +22,58 @@ extension EditStep {
                 entry.map { $0.phrases.isEmpty ? ["kept"] : $0.phrases } ?? []
             }
             return HistoryItem(
-                origin, .claim, "entry \(address)", from: words(from), to: words(to),
+                origin, .init(.entry, before: from.map { .init($0) }, after: to.map { .init($0) }),
+                "entry \(address)", from: words(from), to: words(to),
                 name: (to ?? from)?.name?.description, address: "\(address.address)")
         case .overrides(let id, let from, let to):
             return HistoryItem(
-                origin, .guest, "guest \(id.vmid)", from: from.phrases, to: to.phrases,
+                origin, .init(.guestOverrides, before: .init(from), after: .init(to)),
+                "guest \(id.vmid)", from: from.phrases, to: to.phrases,
                 guest: id.vmid)
         case .hiding(let id, let from?, let to?):
             return HistoryItem(
-                origin, .guest, "guest \(id.vmid)", from: ["hidden: \(from)"],
+                origin, .init(.guestHidden), "guest \(id.vmid)", from: ["hidden: \(from)"],
                 to: ["hidden: \(to)"], guest: id.vmid)
         case .hiding(let id, let from, let to):
             return HistoryItem(
-                origin, .guest, "guest \(id.vmid)", from: [from == nil ? "shown" : "hidden"],
+                origin, .init(to == nil ? .guestShown : .guestHidden), "guest \(id.vmid)",
+                from: [from == nil ? "shown" : "hidden"],
                 to: [to == nil ? "shown" : "hidden"], guest: id.vmid)
         case .muting(let muting):
             return HistoryItem(
-                origin, .cluster, muting.subject, from: muting.isMuted ? [] : ["muted"],
+                origin, .init(.muting, key: muting.key.code, part: muting.key.subject),
+                muting.subject, from: muting.isMuted ? [] : ["muted"],
                 to: muting.isMuted ? ["muted"] : [], guest: muting.guest?.vmid)
         case .resolver(let edit):
             return HistoryItem(
-                origin, .cluster, edit.subject, from: edit.reversed.phrases, to: edit.phrases)
+                origin, .init(.resolver), edit.subject, from: edit.reversed.phrases,
+                to: edit.phrases)
         case .record(let place, let from?, let to?) where from.comment != to.comment:
             let words = { (comment: String) in comment.isEmpty ? [] : ["comment \"\(comment)\""] }
             return HistoryItem(
-                origin, .record, "\(place.key.owner) \(place.key.type)",
+                origin, .init(.recordComment, key: "\(place.key.type)"),
+                "\(place.key.owner) \(place.key.type)",
                 from: words(from.comment), to: words(to.comment),
                 name: "\(place.key.owner)")
         case .record, .network, .zone, .rights, .keyed: return nil
         }
+    }
+}
+
+extension HistoryValues.State {
+    fileprivate init(_ entry: OwnEntry) {
+        self.init(
+            name: entry.name?.description, mac: entry.mac?.description,
+            aliases: entry.aliases.map(\.description))
+        reverseName = entry.reverseName?.description
+        link = entry.link.map { "\($0)" }
+        note = entry.note.isEmpty ? nil : entry.note
+    }
+
+    fileprivate init(_ overrides: GuestOverrides) {
+        self.init(
+            name: overrides.name.map { "\($0)" }, aliases: overrides.aliases.map { "\($0)" },
+            addresses: overrides.addresses.map(\.address.address.description))
+        link = overrides.link.map { "\($0)" }
     }
 }

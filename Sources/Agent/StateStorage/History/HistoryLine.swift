@@ -64,21 +64,12 @@ enum HistoryLine {
             ",\"zone\":": item.zone, ",\"name\":": item.name, ",\"address\":": item.address,
             ",\"guest_name\":": item.guestName,
         ]
-        for case (let name, let text?) in texts {
-            json.raw(name)
-            json.string(text)
-        }
+        json.members(texts)
         let lists: KeyValuePairs<StaticString, [String]> = [
             ",\"from\":[": item.from, ",\"to\":[": item.to,
         ]
-        for (name, list) in lists {
-            json.raw(name)
-            for (place, text) in list.enumerated() {
-                if place > 0 { json.raw(",") }
-                json.string(text)
-            }
-            json.raw("]")
-        }
+        for (name, list) in lists { json.list(name, list) }
+        if let values = item.values { json.append(values) }
         json.raw("}\n")
         return json.octets
     }
@@ -100,6 +91,62 @@ enum HistoryLine {
         case .seen(let seen): seen.seen
         case .gap(let gap): gap.until
         }
+    }
+}
+
+extension JSONWriter {
+    /// Writes those of these members that have a text. Each name is given as `,"name":`.
+    fileprivate mutating func members(_ texts: KeyValuePairs<StaticString, String?>) {
+        for case (let name, let text?) in texts {
+            raw(name)
+            string(text)
+        }
+    }
+
+    /// Writes a list of texts after `start`, which ends with the opening bracket.
+    fileprivate mutating func list(_ start: StaticString, _ texts: [String]) {
+        raw(start)
+        for (place, text) in texts.enumerated() {
+            if place > 0 { raw(",") }
+            string(text)
+        }
+        raw("]")
+    }
+
+    fileprivate mutating func append(_ values: HistoryValues) {
+        members([
+            ",\"values\":{\"topic\":": values.topic.rawValue, ",\"key\":": values.key,
+            ",\"part\":": values.part, ",\"update_key\":": values.updateKey,
+            ",\"requester\":": values.requester,
+        ])
+        if let before = values.before { append(before, after: ",\"before\":{") }
+        if let after = values.after { append(after, after: ",\"after\":{") }
+        raw("}")
+    }
+
+    private mutating func append(_ state: HistoryValues.State, after start: StaticString) {
+        raw(start)
+        var isFirst = true
+        let texts: KeyValuePairs<StaticString, String?> = [
+            "\"name\":": state.name, "\"host\":": state.host, "\"holder\":": state.holder,
+            "\"mac\":": state.mac, "\"reverse_name\":": state.reverseName, "\"link\":": state.link,
+            "\"note\":": state.note,
+        ]
+        for case (let name, let text?) in texts {
+            if !isFirst { raw(",") }
+            isFirst = false
+            raw(name)
+            string(text)
+        }
+        let lists: KeyValuePairs<StaticString, [String]?> = [
+            "\"aliases\":[": state.aliases, "\"addresses\":[": state.addresses,
+        ]
+        for case (let name, let texts?) in lists {
+            if !isFirst { raw(",") }
+            isFirst = false
+            list(name, texts)
+        }
+        raw("}")
     }
 }
 

@@ -20,7 +20,9 @@ struct MembershipStep: Sendable {
             let cause = context.replaced == nil ? "asked to join" : "host replaced"
             items.append(
                 HistoryItem(
-                    origin(new, cause), .cluster, "member \(new.name)",
+                    origin(new, cause),
+                    .init(context.replaced == nil ? .memberJoined : .memberReplaced),
+                    "member \(new.name)",
                     from: context.replaced.map { ["node \($0)"] } ?? [],
                     to: [context.replaced == nil ? "joined" : "node \(new.node)"]))
         }
@@ -28,7 +30,7 @@ struct MembershipStep: Sendable {
         for former in effect.removed where former.successor == nil || context.author != nil {
             items.append(
                 HistoryItem(
-                    origin(former, "removed"), .cluster,
+                    origin(former, "removed"), .init(.memberRemoved),
                     "member \(former.name)", from: ["member"], to: ["removed"]))
         }
         guard !items.isEmpty else { return nil }
@@ -46,10 +48,11 @@ struct MembershipStep: Sendable {
             index: index, time: seconds, host: member.name, cause: "cluster recovered",
             author: author)
         items =
-            [HistoryItem(origin, .cluster, "member \(member.name)", to: ["goes on alone"])]
+            [HistoryItem(origin, .init(.recovery), "member \(member.name)", to: ["goes on alone"])]
             + lost.map {
                 HistoryItem(
-                    origin, .cluster, "member \($0.name)", from: ["member"], to: ["removed"])
+                    origin, .init(.memberRemoved), "member \($0.name)", from: ["member"],
+                    to: ["removed"])
             }
     }
 }

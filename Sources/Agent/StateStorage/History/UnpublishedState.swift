@@ -8,7 +8,7 @@ import Zones
 /// of update keys, their unpublished record sets, and settings that wait for approval.
 struct UnpublishedState: Sendable {
     /// The rights and the waiting settings in words, keyed by the subject of their history item.
-    private var settings: [String: [String]] = [:]
+    private var settings: [String: (topic: HistoryValues.Topic, words: [String])] = [:]
     /// The record sets of all update keys, keyed by owner name.
     private let sets: [DomainName: [KeyedSet]]
     /// The keys' record sets that were removed or added. Such a set may be published both before
@@ -33,13 +33,13 @@ struct UnpublishedState: Sendable {
             let places = key.subtrees.map(\.description) + key.networks.map(\.description)
             let rights = (key.types.map(\.description) + ["in"] + places).joined(separator: " ")
             let hashes = key.allowsHashLabels ? " with its _dw-p names" : ""
-            settings["key \(key.name)"] = [rights, "for \(key.client)\(hashes)"]
+            settings["key \(key.name)"] = (.updateKey, [rights, "for \(key.client)\(hashes)"])
         }
         for (key, new, old) in state.pendingSettings?.settings.joined.differences(
             from: state.givenSettings.joined) ?? []
         {
             let subject = new == nil ? "removal of \(key)" : key
-            settings["\(subject) (waits for approval)"] = [new ?? old ?? ""]
+            settings["\(subject) (waits for approval)"] = (.waitingSetting, [new ?? old ?? ""])
         }
     }
 
@@ -48,11 +48,13 @@ struct UnpublishedState: Sendable {
         -> [HistoryItem]
     {
         let changed = Set(settings.keys).union(former.settings.keys).filter {
-            settings[$0] != former.settings[$0]
+            settings[$0]?.words != former.settings[$0]?.words
         }
-        var items = changed.sorted().map {
-            HistoryItem(
-                origin, .setting, $0, from: former.settings[$0] ?? [], to: settings[$0] ?? [])
+        var items = changed.sorted().map { subject in
+            let (before, after) = (former.settings[subject], settings[subject])
+            return HistoryItem(
+                origin, .init((after ?? before)?.topic ?? .setting), subject,
+                from: before?.words ?? [], to: after?.words ?? [])
         }
         for (set, isNew, isPublished) in changes where !listed.contains(set.records.key) {
             let remark = isPublished ? "of key \(set.keyName)" : "not published"
@@ -60,7 +62,9 @@ struct UnpublishedState: Sendable {
             let data = set.records.presentations.map { "\($0), \(remark)" }
             items.append(
                 HistoryItem(
-                    origin, .record, "\(key.owner) \(key.type)",
+                    origin,
+                    .init(isPublished ? .recordSet : .unpublishedRecordSet, key: "\(key.type)"),
+                    "\(key.owner) \(key.type)",
                     from: isNew ? [] : data, to: isNew ? data : [],
                     name: "\(key.owner)"))
         }

@@ -39,12 +39,18 @@ package struct EditAnswer: EditResponse, Codable, Hashable {
         package let from: [String]
         /// Its content after.
         package let to: [String]
+        /// The domain name that it concerns. Missing before 0.8.0.
+        package let name: String?
+        /// The change as values. Missing before 0.8.0.
+        package let values: HistoryValues?
 
         package init(_ item: HistoryItem) {
             kind = item.kind
             subject = item.subject
             from = item.from
             to = item.to
+            name = item.name
+            values = item.values
         }
     }
 

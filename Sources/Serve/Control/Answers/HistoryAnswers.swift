@@ -55,7 +55,24 @@ package struct HistoryItem: Codable, Hashable, Sendable {
     package let guest: UInt32?
     /// For an edit of a guest, its name in Proxmox at that time. Missing before 0.7.0.
     package var guestName: String?
+    /// The change as values. Missing before 0.8.0.
+    package var values: HistoryValues?
 
+    /// An item of this version, with its values.
+    package init(
+        _ origin: Origin, _ values: HistoryValues, _ subject: String, from: [String] = [],
+        to: [String] = [], zone: String? = nil, name: String? = nil, address: String? = nil,
+        guest: UInt32? = nil
+    ) {
+        self.init(
+            origin, values.topic.kind, subject, from: from, to: to, zone: zone, name: name,
+            address: address, guest: guest)
+        self.values = values
+        self.values?.updateKey = origin.updateKey
+        self.values?.requester = origin.requester
+    }
+
+    /// An item without values, as earlier versions wrote it.
     package init(
         _ origin: Origin, _ kind: Kind, _ subject: String, from: [String] = [], to: [String] = [],
         zone: String? = nil, name: String? = nil, address: String? = nil, guest: UInt32? = nil
@@ -80,8 +97,10 @@ package struct HistoryItem: Codable, Hashable, Sendable {
     /// Whether this item records the temporary claim with which `address add` finds a network's
     /// next address. Such an item is noise, since the entry has an item of its own.
     package var isInterimClaim: Bool {
-        cause == "addresses add" && subject.hasPrefix("address ")
-            && (from + to).contains { $0.hasPrefix(EntryRequest.claimKeyPrefix) }
+        if let values { return values.topic == .interimClaim }
+        // These are the words that versions before 0.8.0 have stored.
+        return cause == "addresses add" && subject.hasPrefix("address ")
+            && (from + to).contains { $0.hasPrefix("new entry ") }
     }
 
     /// The time, host, author and reason that all changes of one command share.
@@ -93,6 +112,8 @@ package struct HistoryItem: Codable, Hashable, Sendable {
         package var login: String?
         package var cause: String
         package var comment: String?
+        package var updateKey: String?
+        package var requester: String?
 
         package init(
             index: UInt64, time: UInt64, host: String, user: String? = nil, login: String? = nil,

@@ -25,6 +25,9 @@ package struct RecordChangeAnswer: EditResponse, Codable, Hashable {
     package let guests: [UInt32]
     /// Whether the zone itself is added or removed; missing if neither.
     package var zoneChange: ZoneChange?
+    /// What changes along with the listed differences, such as an entry and its PTR record; missing
+    /// if nothing does.
+    package var consequences: [EditAnswer.Change]?
     /// Whether `POST /v1/static-zones/undo` can undo this change; missing for changes of single
     /// records, and if nothing was changed.
     package var canUndo: Bool?

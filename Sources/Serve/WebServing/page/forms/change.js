@@ -25,6 +25,20 @@ export const outdated = (what) =>
  */
 export const asShown = (request, preview) => ({ ...request, seen: preview.edit?.fingerprint });
 
+/** @typedef {EditAnswer['changes'][number]} Change */
+
+/** @param {Change} change */
+const isMuting = ({ values }) => values?.topic === 'muting';
+
+/** @param {Change} change Returns a line with - or + for each value that goes or comes. */
+function signedLines({ kind, subject, from, to }) {
+  const head = kind === 'record' ? subject : `${subject}:`;
+  return [
+    ...from.filter((value) => !to.includes(value)).map((value) => `- ${head} ${value}`),
+    ...to.filter((value) => !from.includes(value)).map((value) => `+ ${head} ${value}`),
+  ];
+}
+
 /**
  * All that a change did or would do, and its warnings.
  *
@@ -34,15 +48,14 @@ export const asShown = (request, preview) => ({ ...request, seen: preview.edit?.
 export function consequences(answer, between = []) {
   if ('changes' in answer) {
     // The heading says which problem was muted.
-    const changes = answer.changes.filter(({ subject }) => !subject.startsWith('problem '));
+    const changes = answer.changes.filter((one) => !isMuting(one));
     const warnings = [...answer.warnings, ...(answer.edit?.warnings ?? [])];
     const table = changes.length > 0 && changeTable(changes, answer.further_changes);
     return [...warningNotes(warnings), ...between, table];
   }
   // What goes with the records, such as an entry and its reverse name.
-  const listed = new Set(answer.differences.map(({ name, type }) => `${name} ${type}`));
-  const [lines, warnings] = [answer.edit?.lines ?? [], answer.edit?.warnings ?? []];
-  const further = lines.filter((text) => !listed.has(text.split(' ', 3).slice(1).join(' ')));
+  const further = (answer.consequences ?? []).flatMap(signedLines);
+  const warnings = answer.edit?.warnings ?? [];
   return [
     ...warningNotes([...answer.findings.map(({ message }) => message), ...warnings]),
     answer.differences.length > 0 && stepTable(answer.differences),
@@ -134,7 +147,7 @@ async function askToUndo(index) {
   const act = async () => report('It is undone.', consequences(await send('/v1/undo', request)));
   return ask(
     'Undo this change?',
-    preview.changes[0]?.subject.startsWith('problem ')
+    preview.changes.some(isMuting)
       ? element('p', {}, `The problem is ${preview.changes[0].to.length ? '' : 'un'}muted again.`)
       : [element('p', {}, 'Undoing it does this:'), scrolled(preview)],
     [{ text: 'Undo', act }],

@@ -1,10 +1,12 @@
-// What one command did, in a sentence. The history keeps only subjects with their values before and
-// after, as `AppliedStep.items` words them.
+// What one command did, in a sentence made of its items' values. The items' texts are only shown.
 
 import { amount, sentence, undotted } from '../words.js';
 import { subjectText } from './steps.js';
 
 /** @typedef {import('../types.js').HistoryItem} Item */
+/** @typedef {import('../types.js').HistoryValues} Values */
+/** @typedef {import('../types.js').HistoryState} State */
+/** @typedef {Item & {values: Values}} ValuedItem */
 
 /** The most clauses or names that a sentence lists. */
 const LISTED = 3;
@@ -22,125 +24,144 @@ function listed(all, rest = (count) => `${amount(count)} more`) {
 /** @param {Item} item */
 const verbOf = ({ from, to }) => (from.length ? (to.length ? 'changed' : 'removed') : 'added');
 
-/** @param {Item} item Its values are phrases such as "alias www". */
-function gainsAndLosses({ from, to }) {
-  /** @type {(verb: string, these: string[], others: string[]) => string | false} */
+/** @param {State} state Returns a phrase for each value, such as "the alias www". */
+function phrases({ name, aliases = [], addresses = [], reverse_name, mac, link, note }) {
+  return [
+    name && `the name ${undotted(name)}`,
+    ...aliases.map((alias) => `the alias ${undotted(alias)}`),
+    ...addresses.map((address) => `the address ${address}`),
+    reverse_name && `the reverse name ${undotted(reverse_name)}`,
+    mac && `the MAC address ${mac}`,
+    link && `the link ${link}`,
+    note && `the note "${note}"`,
+  ].flatMap((phrase) => (phrase ? [phrase] : []));
+}
+
+/** @param {Values} values */
+function gainsAndLosses({ before = {}, after = {} }) {
+  /** @type {(verb: string, these: State, others: State) => string | false} */
   const only = (verb, these, others) => {
-    const phrases = these.filter((one) => !others.includes(one) && one !== 'kept').map(labelled);
-    return phrases.length > 0 && `${verb} ${listed(phrases)}`;
+    const found = phrases(these).filter((one) => !phrases(others).includes(one));
+    return found.length > 0 && `${verb} ${listed(found)}`;
   };
-  const parts = [only('got', to, from), only('lost', from, to)];
+  const parts = [only('got', after, before), only('lost', before, after)];
   return parts.filter(Boolean).join(', and ') || 'was changed';
 }
 
-/** @param {string} phrase An entry's name, MAC address and note do not say what they are. */
-function labelled(phrase) {
-  if (phrase.startsWith('"')) return `the note ${phrase}`;
-  if (phrase.includes(' ')) return `the ${undotted(phrase)}`;
-  return phrase.endsWith('.') ? `the name ${undotted(phrase)}` : `the MAC address ${phrase}`;
-}
+/** @type {(item: Item, name?: string) => string} */
+const guestLabel = ({ guest, guest_name }, name = guest_name) =>
+  name ? `guest ${guest} (${name})` : `guest ${guest}`;
 
-/** @param {Item} item */
+/** @param {ValuedItem} item */
 function guestClause(item) {
-  const [{ subject }, [from = ''], [to = '']] = [item, item.from, item.to];
-  if (item.address) return to ? `${to} got the ${subject}` : `${from} gave up the ${subject}`;
-  const guest = item.guest_name ? `${subject} (${item.guest_name})` : subject;
-  if (to === 'shown') return `${guest} was published again`;
-  if (/^hidden(:|$)/.test(to)) return `${guest} was hidden`;
-  const [before, after] = [from, to].map((text) => /^(.*) on (\S+)$/.exec(text));
-  if (!after) {
-    const end = item.user ? 'forgotten' : 'destroyed';
-    return before ? `${subject} (${before[1]}) was ${end}` : `${guest} ${gainsAndLosses(item)}`;
-  }
-  if (!before) return `${subject} (${after[1]}) appeared on ${after[2]}`;
-  if (before[1] !== after[1]) return `${subject} was renamed from ${before[1]} to ${after[1]}`;
-  return `${subject} (${after[1]}) moved from ${before[2]} to ${after[2]}`;
+  const { before, after } = item.values;
+  const guest = guestLabel(item, (after ?? before)?.name);
+  if (!after) return `${guest} was ${item.user ? 'forgotten' : 'destroyed'}`;
+  if (!before) return `${guest} appeared on ${after.host}`;
+  if (before.name === after.name) return `${guest} moved from ${before.host} to ${after.host}`;
+  const [from, to] = [before, after].map(({ name }) => name ?? 'no name');
+  return `${guestLabel(item)} was renamed from ${from} to ${to}`;
 }
 
-/** @type {(item: Item, all: Item[]) => string} */
-function addressClause(item, all) {
-  const { subject, address, name, from, to } = item;
-  if (!subject.startsWith('entry ')) {
-    if (to.length) return `the ${subject} was claimed for ${to[0]}`;
-    return item.user ? `the ${subject} was released` : `the claim on the ${subject} ended`;
-  }
+/** @param {ValuedItem} item */
+function guestAddressClause(item) {
+  const { before, after } = item.values;
+  const guest = guestLabel(item, (after ?? before)?.name);
+  return `${guest} ${after ? 'got' : 'gave up'} the ${item.subject}`;
+}
+
+/** @param {ValuedItem} item */
+function claimClause({ subject, user, values: { after } }) {
+  if (after) return `the ${subject} was claimed for ${after.holder}`;
+  return user ? `the ${subject} was released` : `the claim on the ${subject} ended`;
+}
+
+/** @type {(item: ValuedItem, all: ValuedItem[]) => string} */
+function entryClause(item, all) {
+  const { address, name, values } = item;
   const [verb, what] = [verbOf(item), name ? `the entry ${undotted(name)}` : 'the entry'];
-  if (verb === 'changed') return `${what} at ${address} ${gainsAndLosses(item)}`;
+  if (verb === 'changed') return `${what} at ${address} ${gainsAndLosses(values)}`;
   const other = all.length === 2 && all.find((one) => one.name === name && verbOf(one) !== verb);
   if (!other) return `${what} at ${address} was ${verb}`;
-  const [source, target] = from.length ? [item, other] : [other, item];
+  const [source, target] = values.before ? [item, other] : [other, item];
   return `${what} moved from ${source.address} to ${target.address}`;
 }
 
-/** @type {(item: Item, all: Item[]) => string} */
-function settingClause(item, all) {
-  const { subject, to } = item;
-  if (subject.endsWith('(waits for approval)')) {
-    return `a change of settings ${to.length ? 'waits' : 'stopped waiting'} for approval`;
-  }
-  if (to[0] === 'new secret') return `the ${subject} got a new secret`;
-  if (subject.startsWith('key ')) return `the ${subject} was ${verbOf(item)}`;
-  const [, network] = /^network\.(.+)\.\w+$/.exec(subject) || [];
-  if (!network) return `the setting ${subject} was ${verbOf(item)}`;
-  const prefix = all.find((one) => one.subject === `network.${network}.prefix`);
-  return `the network ${network} was ${prefix ? verbOf(prefix) : 'changed'}`;
+/** @type {(item: ValuedItem, all: ValuedItem[]) => string} */
+function networkClause({ values: { key } }, all) {
+  const prefix = all.find(({ values }) => values.key === key && values.part === 'prefix');
+  return `the network ${key} was ${prefix ? verbOf(prefix) : 'changed'}`;
 }
 
-/** @param {Item[]} items Of one code, with subjects such as "problem guest_no_agent 101". */
-function muteClause(items) {
-  const [{ subject, to }] = items;
-  const whom = items.map((one) => one.subject.split(' ').slice(2).join(' '));
-  const what = `the problem ${subject.split(' ')[1]} was ${to.length ? 'muted' : 'unmuted'}`;
-  return whom[0] ? `${what} for ${listed(whom)}` : what;
-}
-
-/** @param {Item} item */
-function clusterClause({ subject, to: [to = 'removed'] }) {
-  if (subject.startsWith('cluster ')) return 'the cluster was founded';
-  if (subject === 'level') return `the cluster reached level ${to}`;
-  if (subject === 'backup') return 'a backup was restored';
-  if (to.startsWith('node ')) return `the ${subject} was replaced`;
-  return `the ${subject} ${/^(joined|may |goes )/.test(to) ? '' : 'was '}${to}`;
+/** @type {(item: ValuedItem, all: ValuedItem[]) => string} One clause tells of a code's mutes. */
+function muteClause({ to, values: { key } }, all) {
+  const same = all.filter(({ values }) => values.key === key);
+  const whom = same.flatMap(({ values }) => (values.part ? [values.part] : []));
+  const what = `the problem ${key} was ${to.length ? 'muted' : 'unmuted'}`;
+  return whom.length ? `${what} for ${listed(whom)}` : what;
 }
 
 /** @param {Item} item */
 const plainClause = (item) => `the ${subjectText(item.subject)} was ${verbOf(item)}`;
 
-/** @type {Record<string, (item: Item, all: Item[]) => string>} By the kind of item. */
+/** @type {Partial<Record<Values['topic'], (item: ValuedItem, all: ValuedItem[]) => string>>} */
 const CLAUSES = {
   guest: guestClause,
-  claim: addressClause,
-  setting: settingClause,
-  cluster: clusterClause,
-  device: ({ subject, from, to }) =>
-    to.length ? `a ${subject} was seen (${to})` : `the ${subject} was forgotten (${from})`,
-  publishing: ({ subject, to: [to] }) =>
-    `${subjectText(subject)} was ${to === 'on' ? 'resumed' : to}`,
-  key: (item) => plainClause({ ...item, subject: `DNSSEC ${item.subject}` }),
+  guest_address: guestAddressClause,
+  guest_hidden: (item) => `${guestLabel(item)} was hidden`,
+  guest_shown: (item) => `${guestLabel(item)} was published again`,
+  guest_overrides: (item) => `${guestLabel(item)} ${gainsAndLosses(item.values)}`,
+  claim: claimClause,
+  entry: entryClause,
+  device: ({ subject, values: { before, after } }) =>
+    after
+      ? `a ${subject} was seen (${after.mac})`
+      : `the ${subject} was forgotten (${before?.mac})`,
+  setting: (item) => `the setting ${item.subject} was ${verbOf(item)}`,
+  network_setting: networkClause,
+  waiting_setting: ({ to }) =>
+    `a change of settings ${to.length ? 'waits' : 'stopped waiting'} for approval`,
+  update_key_secret: ({ subject }) => `the ${subject} got a new secret`,
+  dnssec_key: (item) => plainClause({ ...item, subject: `DNSSEC ${item.subject}` }),
+  publishing: ({ subject, to }) => `${subjectText(subject)} was ${to}`,
+  publishing_resumed: ({ subject }) => `${subject} was resumed`,
+  unsigned_zone_allowed: ({ subject }) => `${subjectText(subject)} may be unsigned`,
+  founding: () => 'the cluster was founded',
+  level: ({ values }) => `the cluster reached level ${values.key}`,
+  restore: () => 'a backup was restored',
+  clock: () => 'the time was set back',
+  member_joined: ({ subject }) => `the ${subject} joined`,
+  member_replaced: ({ subject }) => `the ${subject} was replaced`,
+  member_removed: ({ subject }) => `the ${subject} was removed`,
+  replacement_allowed: ({ subject }) => `the ${subject} may be replaced`,
+  recovery: ({ subject }) => `the ${subject} goes on alone`,
+  muting: muteClause,
+  resolver: ({ subject, to: [to = 'removed'] }) => `the ${subject} was ${to}`,
 };
 
-/** @param {Item[]} records Tells of them if they are one name's one address, as a lease is. */
+/** @param {ValuedItem[]} records Tells of them if they are one name's one address. */
 function addressRecordClause(records) {
   if (records.length !== 1) return undefined;
-  const [{ subject, from, to }] = records;
-  const [, name] = /^(\S+)\. (?:A|AAAA)$/.exec(subject) || [];
-  if (!name || ![from, to].every((side) => /^[\da-f.:]*$/.test(`${side}`))) return undefined;
+  const [{ name: owner = '', values }] = records;
+  const [from, to] = [values.before, values.after].map((state) => state?.addresses ?? []);
+  if (from.length > 1 || to.length > 1 || from[0] === to[0]) return undefined;
+  const name = undotted(owner);
   if (!to.length) return `the address ${from} was removed from ${name}`;
   return from.length ? `${name} was moved from ${from} to ${to}` : `${name} was given ${to}`;
 }
 
-/** @param {Item[]} records Reverse names are left out where they merely follow the others. */
+/** @param {ValuedItem[]} records Reverse names are left out where they merely follow the others. */
 function recordClauses(records) {
   const named = records.filter(({ name }) => name);
-  const forward = named.filter(({ subject }) => !subject.endsWith(' PTR'));
-  const address = addressRecordClause(forward.filter(({ subject }) => !subject.endsWith(' DHCID')));
+  const forward = named.filter(({ values }) => values.key !== 'PTR');
+  const address = addressRecordClause(forward.filter(({ values }) => values.key !== 'DHCID'));
   if (address) return [address];
   /** @type {Map<string, string>} A change of the data comes after that of its comment. */
   const verbs = new Map();
   for (const item of forward.length ? forward : named) {
-    const [value = ''] = [...item.from, ...item.to];
-    const remark = /, (not published|covered by [^"]*)$/.test(value) ? ' (not published)' : '';
-    const verb = value.startsWith('comment "') ? 'changed' : verbOf(item);
+    const { topic } = item.values;
+    const remark = topic === 'unpublished_record_set' ? ' (not published)' : '';
+    const verb = topic === 'record_comment' ? 'changed' : verbOf(item);
     verbs.set(subjectText(item.subject) + remark, verb);
   }
   return [...new Set(verbs.values())].map((verb) => {
@@ -154,29 +175,41 @@ function recordClauses(records) {
 /**
  * The items that tell what happened, without those that follow from them.
  *
- * @param {Item[]} items No records.
+ * @param {ValuedItem[]} items No records.
  */
 function leading(items) {
-  const networks = items.filter(({ subject, user }) => user && subject.startsWith('network.'));
+  const networks = items.filter(({ user, values }) => user && values.topic === 'network_setting');
   const cluster = items.filter(({ kind }) => kind === 'cluster');
-  const guests = new Set(items.map(({ subject }) => subject));
-  const rest = items.filter(({ address, guest }) => !address || !guests.has(`guest ${guest}`));
-  const besidesSOA = rest.filter(({ subject }) => !subject.startsWith('SOA of '));
+  const isAddress = (/** @type {ValuedItem} */ { values }) => values.topic === 'guest_address';
+  const guests = new Set(items.filter((item) => !isAddress(item)).map(({ guest }) => guest));
+  const rest = items.filter((item) => !isAddress(item) || !guests.has(item.guest));
+  const besidesSOA = rest.filter(({ values }) => values.topic !== 'soa');
   return [cluster, networks, besidesSOA].find((some) => some.length) || rest;
+}
+
+/** @param {ValuedItem[]} items */
+function clausesOf(items) {
+  const lead = leading(items.filter(({ kind }) => kind !== 'record'));
+  const clauses = lead.map((item) => (CLAUSES[item.values.topic] || plainClause)(item, lead));
+  // The cause of what a person asked for is the request's route.
+  const isAboutRecords = !lead.length || /^records |^static-zones import/.test(items[0].cause);
+  const records = items.filter(({ kind }) => kind === 'record' && isAboutRecords);
+  return [...new Set(clauses), ...recordClauses(records)];
+}
+
+/** @param {Item} item Of a version before 0.8.0, which stored only texts. */
+function textOf({ subject, from, to }) {
+  const sides = [from, to].map((side) => side.join(', ') || 'nothing');
+  return `${subjectText(subject)}: ${sides.join(' → ')}`;
 }
 
 /** @param {Item[]} items All of one command. */
 export function storyOf(items) {
-  const [{ cause }] = items;
-  const lead = leading(items.filter(({ kind }) => kind !== 'record'));
-  const clauses = lead[0]?.subject.startsWith('problem ')
-    ? [muteClause(lead)]
-    : new Set(lead.map((item) => (CLAUSES[item.kind] || plainClause)(item, lead)));
-  const isAboutRecords = !lead.length || /^records |^static-zones import/.test(cause);
-  const records = items.filter(({ kind }) => kind === 'record' && isAboutRecords);
-  const all = [...clauses, ...recordClauses(records)];
+  const valued = items.flatMap(({ values, ...item }) => (values ? [{ ...item, values }] : []));
+  const all = valued.length ? clausesOf(valued) : items.map(textOf);
   const told = listed(all, (count) => `${amount(count)} more things changed`) || 'records changed';
+  const [{ cause, values }] = items;
   if (/\bundo$/.test(cause)) return `A change was undone: ${told}.`;
-  const [, agent] = /^(?:update with|asked for by) (.*)/.exec(cause) || [];
+  const agent = values?.update_key ? `key ${values.update_key}` : values?.requester;
   return sentence(`${told}${agent ? ` by ${agent}` : ''}.`);
 }
