@@ -28,10 +28,10 @@ extension ProviderStatus {
     private func problems(of zone: Zone, _ subject: Problem.Subject, held: [OpenEntry]) -> [Problem]
     {
         var problems = zone.warnings.map { warning in
-            // Only their words tell the warnings of a zone apart.
-            let words = warning.reason.split { !$0.isLetter }.joined(separator: "-")
-            return Problem(.providerZoneWarning, subject, error: warning)
-                .listing(["\(subject) \(words)"])
+            var problem = Problem(.providerZoneWarning, subject, error: warning.error)
+                .listing(["\(subject) \(warning.key)"])
+            problem.formerItem = "\(subject) \(warning.formerKey)"
+            return problem
         }
         if let obstacle = zone.obstacle {
             problems.append(Problem(.providerZoneBlocked, subject, error: obstacle))

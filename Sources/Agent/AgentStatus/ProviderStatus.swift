@@ -40,7 +40,7 @@ package struct ProviderStatus: Sendable {
         package var isApproved = false
         /// Why the zone cannot be written to.
         package var obstacle: ProviderError?
-        package var warnings: [ProviderError] = []
+        package var warnings: [ProviderWarning] = []
         /// How many of our entries the zone has, from the last full comparison and later writes;
         /// `nil` before that comparison.
         package var entries: Int?

@@ -79,7 +79,7 @@ package struct PublishingReport: Sendable {
         /// Why the zone cannot be written to.
         package var obstacle: ProviderError?
         /// Warnings, with their remedies.
-        package var warnings: [ProviderError] = []
+        package var warnings: [ProviderWarning] = []
         /// How many sets were written or removed.
         package var written = 0
         package var done: Set<RecordSetKey> = []

@@ -60,9 +60,9 @@ package struct Survey<Key: EntryKey>: Sendable {
         /// Why the zone cannot be written to; `nil` if it can.
         package var obstacle: ProviderError?
         /// Problems of the zone that do not prevent writing.
-        package var warnings: [ProviderError]
+        package var warnings: [ProviderWarning]
 
-        package init(obstacle: ProviderError? = nil, warnings: [ProviderError] = []) {
+        package init(obstacle: ProviderError? = nil, warnings: [ProviderWarning] = []) {
             self.obstacle = obstacle
             self.warnings = warnings
         }

@@ -39,6 +39,8 @@ package struct Problem: Hashable, Sendable {
     /// The individual things affected, such as a list of guests, each of which gets a `ProblemKey`.
     /// Empty if `subject` alone identifies what is affected.
     package var items: [String]
+    /// What earlier versions called its only item. While a mute has that key, the problem has too.
+    package var formerItem: String?
     /// Whether the summary names each of the `items`.
     package let namesAllItems: Bool
     /// The hosts whose absence causes the problem.

@@ -103,6 +103,9 @@ package struct ProblemRegistry: Sendable {
             let code = all[place].code
             if code.keyHead == .ownHost { all[place].host = host }
             if code == .guestsNotRecorded { all[place].absentHosts = cause?.absentHosts ?? [] }
+            if let item = all[place].formerItem, mutes[all[place].key(of: item)] {
+                all[place].items = [item]
+            }
             if mutes.covers(all[place]) { all[place].isMuted = true }
         }
         return Changes(

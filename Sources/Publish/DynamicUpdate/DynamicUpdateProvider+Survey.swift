@@ -69,7 +69,7 @@ extension DynamicUpdateProvider {
         let used = placed.union(listed.filter { finder.zone(around: $0) == $0 })
         let unsigned = ProviderError(
             "updates of \(settings.place) are not signed", remedy: "set dns.rfc2136.key")
-        let warnings = settings.key == nil ? [unsigned] : []
+        let warnings = settings.key == nil ? [ProviderWarning(key: "unsigned", unsigned)] : []
         for zone in used { survey.zones["\(zone)"] = .init(warnings: warnings) }
         return survey
     }

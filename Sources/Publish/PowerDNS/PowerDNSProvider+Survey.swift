@@ -91,11 +91,12 @@ extension PowerDNSProvider {
         }
         for name in names {
             let warnings = variants[name, default: []].map { variant in
-                ProviderError(
+                let error = ProviderError(
                     "PowerDNS serves the variant \(variant) instead of \(name) to some networks, "
                         + "and pipam does not write to variants",
                     remedy: "leave the variant out of their view, or add the records there yourself"
                 )
+                return ProviderWarning(key: "variant-\(variant)", error)
             }
             survey.zones["\(name)"] = .init(
                 obstacle: zones["\(name)"]?.obstacle, warnings: warnings)
@@ -132,6 +133,6 @@ extension PowerDNSProvider {
         }
         zones["\(zone)"] = ZoneState(zone, zone: nil, obstacle: obstacle)
         let warning = ProviderError("PowerDNS has no zone \(zone): it is created")
-        return .init(obstacle: obstacle, warnings: [warning])
+        return .init(obstacle: obstacle, warnings: [ProviderWarning(key: "created", warning)])
     }
 }

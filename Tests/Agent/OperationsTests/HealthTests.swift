@@ -245,7 +245,11 @@ import Testing
     }
 
     @Test func warningsAreReported() async throws {
-        try report { $0.warnings = [ProviderError("its serial stays", remedy: "set soa_edit_api")] }
+        try report {
+            $0.warnings = [
+                .init(key: "serial", ProviderError("its serial stays", remedy: "set soa_edit_api"))
+            ]
+        }
         let problem = try await onlyError(failing: "powerdns")
         #expect(problem.message == "its serial stays" && problem.remedy == "set soa_edit_api")
     }

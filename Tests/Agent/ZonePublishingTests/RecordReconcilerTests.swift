@@ -144,7 +144,7 @@ import ZonePublishing
         await bench.provider.set { $0.finishFailure = failure }
         let report = await bench.perform(.write, .pending)
         #expect(report.failure == nil && report.written == 6)
-        #expect(report.zones.allSatisfy { $0.warnings == [failure] })
+        #expect(report.zones.allSatisfy { $0.warnings.map(\.error) == [failure] })
         #expect(await bench.pending() == 0)
     }
 

@@ -39,6 +39,21 @@ import Testing
         #expect(registry.set([], of: .digests, atSeconds: 4).cleared.count == 1)
     }
 
+    @Test mutating func aMuteOfAnEarlierVersionStillCovers() {
+        var warning = Problem(.providerZoneWarning, .provider("pdns"), "new").listing([
+            "pdns created"
+        ])
+        warning.formerItem = "pdns it-is-created"
+        var mutes = Mutes()
+        mutes[ProblemKey(.providerZoneWarning, "pdns it-is-created")] = true
+        _ = registry.set([warning], of: .leader, atSeconds: 1)
+        registry.mute(mutes, on: "pve1")
+        #expect(
+            registry.all.map(\.isMuted) == [true] && registry.all.flatMap(\.keys) == mutes.sorted)
+        registry.mute(Mutes(), on: "pve1")
+        #expect(registry.all.flatMap(\.keys).map(\.subject) == ["pdns,created"])
+    }
+
     @Test func aSemicolonInAMessageIsOnlyText() {
         let problem = Problem(.configurationUnusable, .file("c.toml"), "found \"a;b\"")
         #expect(problem.message == "found \"a;b\"")

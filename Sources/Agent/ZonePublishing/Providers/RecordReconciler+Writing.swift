@@ -72,7 +72,7 @@ extension RecordReconciler {
             try await provider.finish(report.zone)
         } catch {
             guard error.kind == .permanent else { throw error }
-            report.warnings.append(error)
+            report.warnings.append(ProviderWarning(key: "unfinished", error))
         }
     }
 

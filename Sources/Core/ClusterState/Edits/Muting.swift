@@ -3,7 +3,7 @@ package import Problems
 
 /// Mutes or unmutes one problem. From level 5 on.
 package struct Muting: Hashable, Sendable {
-    let key: ProblemKey
+    package let key: ProblemKey
     /// The guest that had the key's VMID when this was planned.
     package let guest: GuestID?
     package let isMuted: Bool
