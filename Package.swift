@@ -417,7 +417,7 @@ let tests: [Target] = [
     .executableTarget(
         name: "control-fixture", dependencies: ["Control", "ControlServing", log],
         path: "Tests/Support/control-fixture", swiftSettings: strict),
-    suite("Serve/ResolverSetupTests", "Control", "Inventory", "ResolverSetup"),
+    suite("Serve/ResolverSetupTests", "Control", "Inventory", "ResolverSetup", "TerminalText"),
     suite(
         "Serve/ControlTests", "Control", "ControlText", "ControlServing", "HTTPClient",
         "HTTPServer", "TerminalText", "CSystemCalls", "TestServers", "TestSupport",

@@ -29,6 +29,16 @@ package enum StandardStreams {
         try emit(Array(text.utf8))
     }
 
+    /// Writes a text to standard output, with its sentences wrapped to fit a terminal.
+    package static func emit(prose: String) throws {
+        try emit(Prose.fitted(prose, width: TableLayout.width(of: STDOUT_FILENO)))
+    }
+
+    /// Writes a message to standard error, with its sentences wrapped to fit a terminal.
+    package static func complain(prose: String) {
+        complain(Prose.fitted(prose, width: TableLayout.width(of: STDERR_FILENO)))
+    }
+
     /// Writes a message to standard error. It may quote text from others, so everything in a line
     /// that could control a terminal is shown as an escape.
     package static func complain(_ message: String) {

@@ -94,7 +94,8 @@ struct Output: AsyncParsableCommand {
     func run() async throws {
         try await failing(asJSON: json) {
             let report = try await OneShot.output(
-                path: common.config, environment: common.environment, warn: StandardStreams.complain
+                path: common.config, environment: common.environment,
+                warn: StandardStreams.complain(_:)
             )
             try StandardStreams.emit(json ? try report.json() + "\n" : report.text())
         }
@@ -121,7 +122,7 @@ struct CheckConfig: AsyncParsableCommand {
             }
             let (path, warnings) = try OneShot.check(
                 path: common.config, environment: common.environment)
-            warnings.forEach(StandardStreams.complain)
+            warnings.forEach(StandardStreams.complain(_:))
             try StandardStreams.emit("\(path): valid\n")
         }
     }

@@ -43,7 +43,7 @@ struct Reconcile: AsyncParsableCommand {
             let resumes = resume && !dryRun
             let answer = try await ProviderVerbs.reconcile(
                 path: common.config, environment: common.environment, request, resumes: resumes,
-                warn: StandardStreams.complain)
+                warn: StandardStreams.complain(_:))
             try show(
                 answer, asJSON: json, text: answer.text, needsAttention: answer.needsAttention)
         }
@@ -98,14 +98,14 @@ struct Clean: AsyncParsableCommand {
             path: common.config, environment: common.environment,
             CleanRequest(
                 collect: collect, dryRun: dryRun, provider: provider, forget: forget, purge: purge),
-            warn: StandardStreams.complain)
+            warn: StandardStreams.complain(_:))
     }
 
     /// Lists what only --purge deletes. Throws unless a person agrees.
     private func confirmPurge() async throws {
         let planned = try await clean(dryRun: true, purge: false)
         guard let lines = planned.purgeLines else { return }
-        lines.forEach(StandardStreams.complain)
+        lines.forEach(StandardStreams.complain(_:))
         guard !yes, !Terminal.agrees(to: "Delete these too?") else { return }
         throw ControlError.conflict(
             "nothing was deleted", remedy: "add --yes to delete them, or leave --purge out")
@@ -129,7 +129,8 @@ struct Health: AsyncParsableCommand {
     func run() async throws {
         try await failing(asJSON: json) {
             let answer = try await ProviderVerbs.health(
-                path: common.config, environment: common.environment, warn: StandardStreams.complain
+                path: common.config, environment: common.environment,
+                warn: StandardStreams.complain(_:)
             )
             try show(
                 answer, asJSON: json, text: answer.text, needsAttention: !answer.isHealthy)

@@ -23,7 +23,7 @@ struct CommandSuggestion {
         "guest disable": ["guest hide"], "address next": ["address claim"],
         "address free": ["address claim"],
         "device": ["address"], "entry": ["address"], "ip": ["address"], "vm": ["guest"],
-        "dns": ["record"],
+        "dns": ["record"], "vlan": ["topology"], "vlans": ["topology"], "bridge": ["topology"],
         "device list": ["address list --kind device"], "device scan": ["network scan"],
         "tags": ["setup --address-tags"], "log": ["history"], "health": ["status"],
         "lookup": ["search"], "whois": ["search"], "resolve": ["search"], "why": ["guest show"],

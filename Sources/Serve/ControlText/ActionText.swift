@@ -5,7 +5,9 @@ extension ApplyAnswer {
     package var text: String {
         let settings =
             settings.map { settings in
-                "settings: version \(settings.version) is in force, "
+                (TableLayout.current.isTerminal
+                    ? "The new settings apply now: "
+                    : "settings: version \(settings.version) is in force, ")
                     + "\(Wording.count(settings.names, "published name")) may disappear or "
                     + "change; the brake may hold them back\n"
             } ?? ""

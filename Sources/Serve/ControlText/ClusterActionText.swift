@@ -36,6 +36,15 @@ extension MembershipAnswer {
     package var text: String {
         let gone = "\(node.name) (\(node.id)) is not a member any more.".printable + "\n"
         guard voters > 0 else { return gone + "It was the last one; the cluster has ended.\n" }
+        if TableLayout.current.isTerminal {
+            let waiting = learners == 0 ? "" : ", and \(learners) without one"
+            let lead = leader.map { "\($0.name) is the leader." } ?? "They are electing a leader."
+            return gone
+                + Prose.paragraph(
+                    "The cluster has \(Wording.count(voters, "host")) with a vote\(waiting). "
+                        + lead
+                )
+        }
         let leader = leader.map { "\($0.name) leads" } ?? "nobody leads yet"
         return gone + "\(leader); \(Wording.count(voters, "voter")), ".printable
             + "\(Wording.count(learners, "learner"))\n"

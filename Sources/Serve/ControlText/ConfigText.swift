@@ -52,6 +52,10 @@ extension ConfigApplyAnswer {
         let settings = Wording.count(changed, "setting")
         let rest = reason.map { "\($0)".printable + "\n" } ?? ""
         switch outcome {
+        case .applied where TableLayout.current.isTerminal:
+            return "\(settings) changed. The cluster uses the new settings now.\n" + rest
+        case .unchanged where reason == nil && TableLayout.current.isTerminal:
+            return "Nothing to do: the cluster's settings match the file.\n"
         case .applied: return "\(settings) changed, version \(version) is in force.\n" + rest
         case .unchanged where reason != nil: return rest
         case .unchanged: return "Nothing to do: version \(version) matches the file.\n"

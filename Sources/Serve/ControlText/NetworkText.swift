@@ -216,6 +216,10 @@ extension AddressHolder {
 
     /// Such as "101 web (stopped)".
     var label: String {
+        // The name of a further address at a guest's NIC is "behind NAME".
+        if kind == .device, let vmid, TableLayout.current.isTerminal {
+            return "\(name) (guest \(vmid))"
+        }
         let state = status.flatMap { $0 == "running" ? nil : " (\($0))" } ?? ""
         let parts = [
             vmid.map(String.init), name.isEmpty ? nil : name + state,

@@ -30,16 +30,30 @@ extension ZonePlan {
             ? "Nothing to do.\n" : wanted.map(\.text).joined(separator: "\n")
     }
 
+    /// The place with its counts. A terminal gets only those that are not zero, in plainer words.
+    private func heading(steps: Int, held: Int) -> String {
+        let conflicts = Wording.count(self.conflicts.count, "conflict")
+        guard TableLayout.current.isTerminal else {
+            return "\(provider) \(zone): \(Wording.count(steps, "step")), \(held) held back, "
+                + "\(conflicts), \(settled) in step"
+        }
+        let counts = [
+            (steps > 0, Wording.count(steps, "change") + " to make"),
+            (held > 0, "\(held) held back by the brake"),
+            (!self.conflicts.isEmpty, conflicts), (settled > 0, "\(settled) already right"),
+        ].filter(\.0).map(\.1)
+        let place =
+            zone == Wording.nothing
+            ? "\(provider), records without a zone there"
+            : zone == provider ? provider : "\(provider) \(zone)"
+        return "\(place): "
+            + (counts.isEmpty ? "nothing to change" : counts.joined(separator: ", "))
+    }
+
     private var text: String {
         let steps = groups.flatMap(\.steps)
         let heldSteps = held.flatMap(\.steps)
-        let counts = [
-            Wording.count(steps.count, "step"), "\(heldSteps.count) held back",
-            Wording.count(conflicts.count, "conflict"), "\(settled) in step",
-        ]
-        let place =
-            zone == provider && TableLayout.current.isTerminal ? provider : "\(provider) \(zone)"
-        var text = "\(place): \(counts.joined(separator: ", "))".printable + "\n"
+        var text = heading(steps: steps.count, held: heldSteps.count).printable + "\n"
         text += note("problem", problem)
         for warning in warnings { text += note("warning", warning) }
         for line in notes ?? [] { text += note("note", line) }

@@ -16,7 +16,7 @@ each was built, and refuses two of the same. It checks what follows, and ends wi
     downgrade   3.4 goes on with a log directory that 3.5 wrote to, and with one that 3.5 made
 
 and that all agents hold the same claims and zones at the end. It takes some minutes: snapshots are
-made after 10,000 entries. `make mixed-test` runs it; docs/operating/upgrading.md has what it found.
+made after 10,000 entries. `make mixed-test` runs it; docs/development/DETAILS.md has what it found.
 """
 
 import argparse

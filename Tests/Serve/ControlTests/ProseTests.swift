@@ -14,6 +14,27 @@ import Testing
                 == "Run\n\(command),\nor wait\nfor it\n")
     }
 
+    @Test func aTextForAWiderScreenIsFilledAnew() {
+        let text = """
+            The hosts can listen for ARP on their
+            bridges.
+              a line that is indented stays whole
+            To see it, run this: pipamctl status --json
+            Listen for devices on bridges [yes]:\u{20}
+            """
+        #expect(Prose.fitted(text, width: nil) == text && Prose.fitted(text, width: 50) == text)
+        #expect(
+            Prose.fitted(text, width: 30) == """
+                The hosts can listen for ARP
+                on their bridges.
+                  a line that is indented stays whole
+                To see it, run this:
+                  pipamctl status --json
+                Listen for devices on bridges
+                [yes]:\u{20}
+                """)
+    }
+
     @Test func onlyProseIsWrappedInASection() {
         TableLayout.$current.withValue(TableLayout(width: 12)) {
             #expect(section("A", ["run pipamctl status"]) == "\nA:\n  run pipamctl status\n")

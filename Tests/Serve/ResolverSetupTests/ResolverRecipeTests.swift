@@ -1,3 +1,4 @@
+import TerminalText
 import Control
 import Inventory
 import Testing
@@ -35,6 +36,19 @@ import Testing
     /// The others only point to further recipes.
     private static let forwarders = ResolverKind.allCases.filter {
         ![.noResolver, .wireGuard].contains($0)
+    }
+
+    @Test(arguments: forwarders.filter { $0 != .piHole })
+    func aTerminalGetsTheSameLinesLastAndCommentsThatFit(kind: ResolverKind) throws {
+        let shown = try TableLayout.$current.withValue(TableLayout(width: 60, isTerminal: true)) {
+            try recipe(kind)
+        }
+        let code = { (text: String) in settings(text).filter { !$0.contains(/^ +#/) } }
+        #expect(code(shown) == code(try recipe(kind)))
+        let sentences = shown.split(separator: "\n").filter { $0.contains(/^ *(#|\/\/) [^ ]/) }
+        #expect(sentences.filter { $0.count > 60 } == [])
+        let notes = try #require(shown.firstRange(of: "Print this again"))
+        #expect(code(String(shown[..<notes.lowerBound])).allSatisfy { $0.hasSuffix("<<'END'") })
     }
 
     @Test(arguments: forwarders)
@@ -91,7 +105,7 @@ import Testing
     @Test func unboundsWarningTellsTheWildcardsApart() throws {
         let text = try recipe(.unbound)
         #expect(text.contains("such as *.internal, keeps working"))
-        #expect(text.contains("exactly *.lab.internal ends"))
+        #expect(text.contains("wildcard *.lab.internal, that stops working"))
     }
 
     @Test func mikroTikLeavesASecondClustersEntries() throws {

@@ -142,7 +142,8 @@ struct ScanOperations: Sendable {
         _ request: NetworkScanRequest, _ pool: ClaimPool
     ) async throws(ControlError) -> NetworkScanAnswer {
         var failure = ControlError.conflict(
-            "no host has an address in \(pool) and all of that network on its link",
+            "no host can scan \(pool): none has an address in it "
+                + "with a netmask that covers all of it",
             remedy: """
                 give a host an address in that network: a scan from any other address can do harm
                 """)

@@ -1,3 +1,4 @@
+import Zones
 import Inventory
 
 // Levels 1 to 4 store a text with each refusal, in snapshots and so in the digest. Members of
@@ -75,7 +76,7 @@ extension Refusal.Flaw {
         case .duplicateOption: "an option stands twice"
         case .duplicateSet: "a record set stands twice"
         case .keyTooLong: "a key is longer than 4096 octets"
-        case .finding(let finding): "\(finding)"
+        case .finding(let finding): finding.storedText
         default: description
         }
     }

@@ -56,7 +56,14 @@ package struct RecordFinding: Hashable, Sendable {
 
 extension RecordFinding: CustomStringConvertible {
     /// What is wrong, with the set's name and type in front.
-    package var description: String { "\(key): \(text)" }
+    package var description: String {
+        guard kind == .redirectionAboveNames else { return storedText }
+        return "\(key): a DNAME redirects all names below it, and some of those have records or "
+            + "are zones; remove them first"
+    }
+
+    /// The same in the words that levels 1 to 4 store in a refusal, which may not change.
+    package var storedText: String { "\(key): \(text)" }
 
     private var text: String {
         switch kind {

@@ -65,7 +65,7 @@ struct AddressTagSetup {
     func awaitRemoval() async throws {
         let patience = Duration.seconds(TaggedFile.restSeconds + 20)
         try StandardStreams.emit(
-            "\nRemoving the tags. A guest that was just changed takes a minute ...\n")
+            prose: "\nRemoving the tags. A guest that was just changed takes a minute ...\n")
         var left = await changes()
         var end = ContinuousClock.now + patience
         while .now < end, let former = left, former.contains(where: { $0.file.obstacle == nil }) {
@@ -74,16 +74,17 @@ struct AddressTagSetup {
             if left?.count != former.count { end = .now + patience }
         }
         guard let left else {
-            return try StandardStreams.emit("That waits until the agent runs.\n")
+            return try StandardStreams.emit(prose: "That waits until the agent runs.\n")
         }
         try StandardStreams.emit(
-            left.isEmpty
+            prose: left.isEmpty
                 ? "No address tag is left.\n" : "These are left, until pipam may remove them:\n")
         for change in left {
             let shown = try? await client.answer(to: GuestAPI.show(change.guest.vmid))
             let obstacle = change.file.obstacle ?? shown?.addressTags?.reason
             try StandardStreams.emit(
-                change.line(obstacle: obstacle ?? "pipam on \(change.guest.node) does not answer"))
+                prose: change.line(
+                    obstacle: obstacle ?? "pipam on \(change.guest.node) does not answer"))
         }
     }
 

@@ -45,7 +45,9 @@ struct AgentService {
             // The agent notices changes of the shared file by itself.
             if isOwnFileChanged {
                 StandardStreams.complain(
-                    "pipamctl: systemd does not run here; restart the agent, then run this again")
+                    prose: "pipamctl: systemd does not run here; "
+                        + "restart the agent, then run this again"
+                )
             }
             return
         }

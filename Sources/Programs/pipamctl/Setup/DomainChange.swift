@@ -105,10 +105,11 @@ struct DomainChange: Hashable {
             // A member with an older version does not support zones that expire.
             _ = try await client.answer(to: ZoneAPI.add(.init(zone: former)))
             StandardStreams.complain(
-                """
-                pipamctl: a host of the cluster has an older version, so remove the names under \
-                \(former) by hand after \(end): pipamctl zone remove --with-records \(former)
-                """)
+                prose: """
+                    pipamctl: a host of the cluster has an older version, so remove the names \
+                    under \(former) by hand after \(end): \
+                    pipamctl zone remove --with-records \(former)
+                    """)
         }
     }
 }

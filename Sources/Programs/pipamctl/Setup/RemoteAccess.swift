@@ -102,9 +102,11 @@ extension SetupQuestions {
     }
 
     private func askForToken() throws -> String {
-        try StandardStreams.emit("\nRun this there, as root, to make a token that can only read:\n")
-        for command in RemoteAccess.commands { try StandardStreams.emit("  \(command)\n") }
-        try StandardStreams.emit("Proxmox VE 8 has VM.Monitor in place of VM.GuestAgent.Audit.\n")
+        try StandardStreams.emit(
+            prose: "\nRun this there, as root, to make a token that can only read:\n")
+        for command in RemoteAccess.commands { try StandardStreams.emit(prose: "  \(command)\n") }
+        try StandardStreams.emit(
+            prose: "Proxmox VE 8 has VM.Monitor in place of VM.GuestAgent.Audit.\n")
         let question = "Paste what \"user token add\" printed; it is not shown"
         return try askSecret(question, RemoteAccess.token)
     }

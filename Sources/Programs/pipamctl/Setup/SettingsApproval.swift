@@ -51,8 +51,8 @@ struct SettingsApproval {
     func run(agrees: (String) throws -> Bool) async throws -> Bool {
         guard let preview = await arrival() else {
             StandardStreams.complain(
-                "pipamctl: the cluster does not have these settings yet; see pipamctl config diff, "
-                    + "then run this again")
+                prose: "pipamctl: the cluster does not have these settings yet; "
+                    + "see pipamctl config diff, then run this again")
             guard forecast?.formerDomain == nil else { return false }
             return (try? await client.answer(to: SettingsAPI.difference()))?.held == nil
         }
@@ -60,7 +60,7 @@ struct SettingsApproval {
         let change = preview.held == nil ? foreseen : domainChange(in: preview)
         if let others = preview.otherRemovals {
             if others.first != forecast?.otherRemovals?.first {
-                try StandardStreams.emit(others.textOfOthers)
+                try StandardStreams.emit(prose: others.textOfOthers)
             }
             // If somebody has withdrawn these settings, nothing waits.
             return preview.held == nil || keepWaiting(change)
@@ -157,12 +157,13 @@ struct SettingsApproval {
     /// Says how to go on with settings that setup does not approve. Returns `false`.
     private func keepWaiting(_ change: DomainChange?) -> Bool {
         StandardStreams.complain(
-            "pipamctl: the settings are written, but wait for approval, since they would "
+            prose: "pipamctl: the settings are written, but wait for approval, since they would "
                 + "remove published names; see pipamctl plan show, then run pipamctl plan "
                 + "apply --provider settings")
         guard let change else { return false }
         StandardStreams.complain(
-            "pipamctl: plan apply ends all names under \(change.former) at once; only pipamctl "
+            prose:
+                "pipamctl: plan apply ends all names under \(change.former) at once; only pipamctl "
                 + "setup --domain \(change.domain) can redirect them")
         return false
     }

@@ -8,7 +8,7 @@ import TerminalText
 extension Setup {
     /// Shows the text, and asks for confirmation. Without a terminal, the answer is that of --yes.
     func isAgreed(_ text: String) throws -> Bool {
-        try StandardStreams.emit(text)
+        try StandardStreams.emit(prose: text)
         guard isAsked else { return yes }
         return try SetupQuestions(given: .init(), isAsked: true).agrees(isSure: false)
     }
@@ -59,7 +59,8 @@ extension Setup {
         let new = seen.filter { one in !decided.contains { $0.contains(one.network.network) } }
         guard !new.isEmpty else { return false }
         let list = new.map { "  \($0.network)  (\($0.place))\n" }.joined()
-        try StandardStreams.emit("\nGuests are in more networks, and can get names there:\n\(list)")
+        try StandardStreams.emit(
+            prose: "\nGuests are in more networks, and can get names there:\n\(list)")
         var settings = try SetupSettings(host)
         let mapped = settings.networks(of: answers.domain) + new.map(\.network)
         try settings.map(mapped, to: answers.domain)
@@ -81,7 +82,7 @@ extension Setup {
         _ answers: SetupQuestions.Answers, _ own: OwnDomains, _ client: ControlClient,
         mapsMore: () async throws -> Bool
     ) async throws {
-        try StandardStreams.emit("\nTesting the first name ...\n")
+        try StandardStreams.emit(prose: "\nTesting the first name ...\n")
         let check = NameCheck(
             client: client, domains: [answers.domain] + own.overriding,
             timeout: .seconds(wait.seconds))
@@ -92,25 +93,26 @@ extension Setup {
         case .resolved(let name, let address, let server):
             let whom = firewall.isEmpty ? "" : " on this host"
             try StandardStreams.emit(
-                "The name server at \(server) answers\(whom): \(name) is \(address).\n"
+                prose: "The name server at \(server) answers\(whom): \(name) is \(address).\n"
                     .printableLines)
         case .noGuests:
             try StandardStreams.emit(
-                "There are no guests yet. New guests get names under \(answers.domain).\n")
+                prose: "There are no guests yet. New guests get names under \(answers.domain).\n")
         case .obstructed(let lines):
             StandardStreams.complain(
-                "pipam is set up, but no name is answered yet:\n"
+                prose: "pipam is set up, but no name is answered yet:\n"
                     + lines.map { "  \($0)\n" }.joined()
                     + "To change the domain or its networks, run pipamctl setup again.")
         }
-        try StandardStreams.emit(firewall)
+        try StandardStreams.emit(prose: firewall)
         if answers.resolver == nil {
             try StandardStreams.emit(
-                """
-                To use the names on other computers, configure their resolver: pipamctl resolver
-                If you have none that can forward a domain: pipamctl resolver none
-                To write them to PowerDNS, BIND, NetBox or phpIPAM: pipamctl provider add --help\n
-                """)
+                prose: """
+                    To use the names on other computers, configure their resolver: pipamctl resolver
+                    If you have none that can forward a domain: pipamctl resolver none
+                    To write them to PowerDNS, BIND, NetBox or phpIPAM: \
+                    pipamctl provider add --help\n
+                    """)
         }
         if let resolver = answers.resolver.flatMap(ResolverKind.init(rawValue:)) {
             try await showRecipe(for: resolver, guestsOnly: answers.guestsOnly, client)
@@ -121,13 +123,13 @@ extension Setup {
     private func showRecipe(for resolver: ResolverKind, guestsOnly: [CIDR], _ client: ControlClient)
         async throws
     {
-        try StandardStreams.emit("\n")
+        try StandardStreams.emit(prose: "\n")
         do {
             let forwarding = try await client.answer(to: ZoneAPI.forwarding())
             let plan = try ForwardingPlan(forwarding, guestsOnly: guestsOnly)
             try StandardStreams.emit(TableLayout.fitting { resolver.recipe(plan) })
         } catch {
-            StandardStreams.complain("pipamctl: \(error)")
+            StandardStreams.complain(prose: "pipamctl: \(error)")
             throw CommonOptions.attention
         }
     }

@@ -153,7 +153,7 @@ struct Setup: AsyncParsableCommand {
         } catch let status as ExitCode {
             throw status
         } catch {
-            StandardStreams.complain("pipamctl: \(error)")
+            StandardStreams.complain(prose: "pipamctl: \(error)")
             throw ExitCode.failure
         }
     }
@@ -174,7 +174,7 @@ struct Setup: AsyncParsableCommand {
         let known = (try? await client.answer(to: NetworkAPI.list()).networks) ?? []
         if questions.asksAll {
             try StandardStreams.emit(
-                "pipam on \(host.name). Press Enter to accept the value in brackets.\n\n"
+                prose: "pipam on \(host.name). Press Enter to accept the value in brackets.\n\n"
                     .printableLines)
         }
         let domain = try await DomainChoice(questions: questions, host: host, client: client)
@@ -185,7 +185,9 @@ struct Setup: AsyncParsableCommand {
         plan.tagPreview = await tags?.preview() ?? ""
         let approval = await approval(for: &plan, draft(of: plan, answers, questions), client)
         guard try isWanted(plan) else { throw ExitCode.failure }
-        if dryRun { return try StandardStreams.emit(await FirewallAdvice.text(from: client)) }
+        if dryRun {
+            return try StandardStreams.emit(prose: await FirewallAdvice.text(from: client))
+        }
         try plan.carryOut(with: program)
         try applySettings(plan, service)
         if try client.isAgentRunning() {
@@ -195,11 +197,11 @@ struct Setup: AsyncParsableCommand {
         if addressTags == false { try await tags?.awaitRemoval() }
         let isBrief = isBrief(questions)
         if !isBrief || web == true || plan.settings.isPageChanged {
-            try StandardStreams.emit(plan.pageNote)
+            try StandardStreams.emit(prose: plan.pageNote)
         }
         if isBrief {
             return try StandardStreams.emit(
-                await FirewallAdvice.text(from: client) + (plan.isEmpty ? "" : "Done.\n"))
+                prose: await FirewallAdvice.text(from: client) + (plan.isEmpty ? "" : "Done.\n"))
         }
         try await conclude(answers, plan.settings.ownDomains, client) {
             try await mapNewNetworks(answers, on: host, client, service)
@@ -365,7 +367,7 @@ struct Setup: AsyncParsableCommand {
 
     /// Shows the plan, and asks for confirmation if that is possible.
     func isWanted(_ plan: SetupPlan) throws -> Bool {
-        try StandardStreams.emit(plan.text)
+        try StandardStreams.emit(prose: plan.text)
         if plan.isEmpty || yes || dryRun { return true }
         guard isAsked else {
             throw ControlError.conflict(
@@ -374,7 +376,7 @@ struct Setup: AsyncParsableCommand {
         }
         guard try SetupQuestions(given: .init(), isAsked: true).agrees(isSure: plan.isHarmless)
         else {
-            try StandardStreams.emit("nothing was changed\n")
+            try StandardStreams.emit(prose: "nothing was changed\n")
             return false
         }
         return true

@@ -15,12 +15,12 @@ extension SetupQuestions {
             return given.sendsMail
         }
         try StandardStreams.emit(
-            """
+            prose: """
 
-            Problems that last five minutes can reach you through Proxmox's notifications, as
-            mail to root: ten messages a day at most. pipamctl notify test sends one.
+                Problems that last five minutes can reach you through Proxmox's notifications, as
+                mail to root: ten messages a day at most. pipamctl notify test sends one.
 
-            """)
+                """)
         return try ask("Send notifications", "yes", Self.isYes)
     }
 }

@@ -80,9 +80,10 @@ struct SetupQuestions {
         }
         let standard = known.isEmpty ? choices.map(\.network) : known
         guard asksAll else { return try Self.some(standard) }
-        try StandardStreams.emit("\nNetworks whose guests get names there:\n")
+        try StandardStreams.emit(prose: "\nNetworks whose guests get names there:\n")
         for (number, choice) in choices.enumerated() {
-            try StandardStreams.emit("  \(number + 1)  \(choice.network)  (\(choice.place))\n")
+            try StandardStreams.emit(
+                prose: "  \(number + 1)  \(choice.network)  (\(choice.place))\n")
         }
         let numbers = choices.indices.filter { standard.contains(choices[$0].network) }
             .map { "\($0 + 1)" }
@@ -104,7 +105,7 @@ struct SetupQuestions {
         let conflict =
             isAsked && isFocused && given.listen.isEmpty ? nil : PortConflict(at: places, on: host)
         if let conflict {
-            try StandardStreams.emit("\n" + conflict.text.printableLines)
+            try StandardStreams.emit(prose: "\n" + conflict.text.printableLines)
             if given.listen.isEmpty, settings.canChangeOwn, !settings.ownsPort {
                 places = conflict.proposal
             }
@@ -113,7 +114,7 @@ struct SetupQuestions {
             let gateways = host.sdnGateways
             let addresses = interfaces.addresses.filter { !gateways.contains($0) }
                 .map(\.description).joined(separator: ", ")
-            try StandardStreams.emit("\nAddresses of this host: \(addresses)\n")
+            try StandardStreams.emit(prose: "\nAddresses of this host: \(addresses)\n")
             places = try ask("Answer DNS at", Self.words(places), Self.places)
         }
         guard !places.isEmpty else { throw Self.noAddress(host) }
@@ -149,13 +150,13 @@ struct SetupQuestions {
             pipamctl setup --listen-to-guests.
             """
         try StandardStreams.emit(
-            """
+            prose: """
 
-            On Proxmox VE 8, reading addresses from VMs' guest agents needs the privilege
-            VM.Monitor. Whoever has the token can then also run commands in these VMs.
-            \(otherwise)
+                On Proxmox VE 8, reading addresses from VMs' guest agents needs the privilege
+                VM.Monitor. Whoever has the token can then also run commands in these VMs.
+                \(otherwise)
 
-            """)
+                """)
         return try ask("Read them", accounts.readsAgents ?? !listens ? "yes" : "no", Self.isYes)
     }
 
@@ -166,14 +167,14 @@ struct SetupQuestions {
         guard settings.listensToGuests == nil, commonLevel ?? .max >= 3 else { return nil }
         guard asksAll else { return settings.domains.isEmpty ? true : nil }
         try StandardStreams.emit(
-            """
+            prose: """
 
-            VMs without a guest agent can get their names from the DHCP and ARP messages that
-            they send. Each host then watches its VMs' network interfaces, and asks a VM whether
-            it still has an address. It also notices printers and other devices, so that their
-            addresses are not given out.
+                VMs without a guest agent can get their names from the DHCP and ARP messages that
+                they send. Each host then watches its VMs' network interfaces, and asks a VM whether
+                it still has an address. It also notices printers and other devices, so that their
+                addresses are not given out.
 
-            """)
+                """)
         return try ask("Listen to them", "yes", Self.isYes)
     }
 
@@ -189,24 +190,25 @@ struct SetupQuestions {
         guard asksAll else { return nil }
         if settings.hearsDevices == nil {
             try StandardStreams.emit(
-                """
+                prose: """
 
-                The hosts can listen for ARP on their bridges. Printers and other devices are then
-                in the address table, and status reports any that uses a guest's address.
+                    The hosts can listen for ARP on their bridges. Printers and other devices \
+                    are then
+                    in the address table, and status reports any that uses a guest's address.
 
-                """)
+                    """)
         }
         guard settings.asksGuests == nil else {
             return try ask("Listen for devices", "yes", Self.isYes)
         }
         try StandardStreams.emit(
-            """
+            prose: """
 
-            If a VM is seen with two addresses, an ARP probe on its own port can find out which
-            one it has. Its name then follows a new address within 30 s instead of five minutes.
-            Another probe finds out when it has lost an IPv6 address.
+                If a VM is seen with two addresses, an ARP probe on its own port can find out which
+                one it has. Its name then follows a new address within 30 s instead of five minutes.
+                Another probe finds out when it has lost an IPv6 address.
 
-            """)
+                """)
         let question = settings.hearsDevices == nil ? "Do both of them" : "Probe such VMs"
         return try ask(question, "yes", Self.isYes)
     }
@@ -218,12 +220,12 @@ struct SetupQuestions {
             return given.servesPage
         }
         try StandardStreams.emit(
-            """
+            prose: """
 
-            A page at port 8053 shows guests, networks and addresses after a login.
-            Terraform and Ansible can get addresses there.
+                A page at port 8053 shows guests, networks and addresses after a login.
+                Terraform and Ansible can get addresses there.
 
-            """)
+                """)
         return try ask("Serve it", "yes", Self.isYes)
     }
 
@@ -233,12 +235,14 @@ struct SetupQuestions {
             settings.servesPage == true, !settings.hasPageCertificate
         else { return given.showsProxmoxCertificate }
         try StandardStreams.emit(
-            """
+            prose: """
 
-            The page can show the certificate that Proxmox shows, which your browser knows already.
-            If you use Terraform or Ansible with pipam, they must then trust that certificate too.
+                The page can show the certificate that Proxmox shows, which your browser \
+                knows already.
+                If you use Terraform or Ansible with pipam, they must then trust that \
+                certificate too.
 
-            """)
+                """)
         let present = settings.showsProxmoxCertificate ? "yes" : "no"
         return try ask("Show Proxmox's certificate", present, Self.isYes)
     }
@@ -253,7 +257,7 @@ struct SetupQuestions {
         let list =
             "Which DNS server do your computers ask? With only an ISP's router, answer none. "
             + "pipam can print the configuration for: " + recipes.names.joined(separator: ", ")
-        try StandardStreams.emit("\n" + Prose.paragraph(list, width: 80))
+        try StandardStreams.emit(prose: "\n" + Prose.paragraph(list, width: 80))
         return try ask("Your resolver", found ?? "none") { answer throws(ControlError) in
             answer == "none" ? nil : try recipes.name(answer)
         }
@@ -264,13 +268,13 @@ struct SetupQuestions {
     func guestsOnly(among networks: [CIDR]) throws -> [CIDR] {
         guard asksAll || isAsked && given.resolver != nil else { return [] }
         try StandardStreams.emit(
-            """
+            prose: """
 
-            The resolver can also send a network's reverse lookups (address to name) to pipam.
-            That suits a network that has only guests. In any other, phones and laptops would
-            lose their reverse names, which only the router knows.
+                The resolver can also send a network's reverse lookups (address to name) to pipam.
+                That suits a network that has only guests. In any other, phones and laptops would
+                lose their reverse names, which only the router knows.
 
-            """)
+                """)
         return try networks.filter { network in
             try ask("Are only guests in \(network)", "no", Self.isYes)
         }
@@ -280,12 +284,12 @@ struct SetupQuestions {
     /// answer comes.
     func agrees(isSure: Bool) throws -> Bool {
         for _ in 0..<Self.attempts {
-            try StandardStreams.emit("\nDo this? [\(isSure ? "Y/n" : "y/N")] ")
+            try StandardStreams.emit(prose: "\nDo this? [\(isSure ? "Y/n" : "y/N")] ")
             guard let answer = readLine() else { return false }
             do throws(ControlError) {
                 return try answer.isEmpty ? isSure : Self.isYes(answer)
             } catch {
-                try StandardStreams.emit("\("\(error)".printable)\n")
+                try StandardStreams.emit(prose: "\("\(error)".printable)\n")
             }
         }
         return false
@@ -300,13 +304,13 @@ struct SetupQuestions {
     ) throws -> Value {
         for _ in 0..<Self.attempts {
             let choice = standard.isEmpty ? "" : " [\(standard)]"
-            try StandardStreams.emit("\(question)\(choice): ")
+            try StandardStreams.emit(prose: "\(question)\(choice): ")
             guard let line = readLine() else { break }
             let answer = line.split(whereSeparator: \.isWhitespace).joined(separator: " ")
             do throws(ControlError) {
                 return try read(answer.isEmpty ? standard : answer)
             } catch {
-                try StandardStreams.emit("\("\(error)".printable)\n")
+                try StandardStreams.emit(prose: "\("\(error)".printable)\n")
             }
         }
         throw ControlError.invalid(

@@ -12,7 +12,7 @@ enum SetupWarnings {
                     String(words), indentation: line.count - words.count, hanging: 2)
             }.joined()
         }
-        StandardStreams.complain(String(text.dropLast()))
+        StandardStreams.complain(prose: String(text.dropLast()))
     }
 
     /// The domains that common routers keep for the clients of their DHCP server.

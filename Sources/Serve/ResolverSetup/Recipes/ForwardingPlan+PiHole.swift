@@ -51,7 +51,8 @@ extension ForwardingPlan {
             "misc.dnsmasq_lines" + (piHoleReservedZones.isEmpty ? "" : " and dns.revServers")
         return Recipe(
             lines: lines,
-            removal: "delete the lines from \(lists), and turn dns.domain.local on if it was.",
+            removal: "delete the lines from \(lists). If you turned dns.domain.local off for "
+                + "pipam, turn it on again.",
             shortNames: shortNames(
                 adding: "this to misc.dnsmasq_lines", "dhcp-option=\(searchOption)"),
             notes: dnsmasqCosts + notes + [docker])

@@ -58,8 +58,8 @@ extension ForwardingPlan {
         }
         return (harmless ?? "")
             + exposed.map { zone in
-                "Only a wildcard for exactly *.\(zone.name) ends. If you have that, move it "
-                    + "to pipam:\n  pipamctl record add '*.\(zone.name)' A PROXY-ADDRESS\n"
+                "If this resolver has the wildcard *.\(zone.name), that stops working. Add it "
+                    + "to pipam instead:\n  pipamctl record add '*.\(zone.name)' A PROXY-ADDRESS\n"
             }.joined()
     }
 

@@ -7,7 +7,9 @@ import TerminalText
 /// The lines change only how pipam's zones resolve. If one has to reach further, a note says what
 /// it costs, and what happens without it.
 struct Recipe {
+    /// The most characters of a comment's line after its sign, and the least on a narrow terminal.
     private static let width = 88
+    private static let leastWidth = 20
 
     /// The configuration lines, with comments that say where to paste them.
     let lines: [String]
@@ -22,28 +24,73 @@ struct Recipe {
     /// A shell command that gets all of the text, notes included, as a here-document.
     var interpreter: String?
 
+    /// The whole text. On a terminal the lines to paste come last, so that they stay in sight.
     func text(for kind: ResolverKind, _ plan: ForwardingPlan) -> String {
-        let short = "Short names (ssh web1) are optional. " + (shortNames ?? plan.shortNamesByDHCP)
-        let check =
-            isCheckable
-            ? "Then test it on a Proxmox host:\n  pipamctl resolver check --server RESOLVER-ADDRESS"
-            : "pipam cannot test this for you. To hide its reminder:\n  pipamctl resolver dismiss"
-        let comment = { (line: String) in "\(kind == .bind ? "//" : "#") \(line.printable)" }
-        let undoing = removal.map { ["To take it out, \($0)"] } ?? []
-        let closing = kind == .noResolver ? [] : plan.omissions(for: kind) + [check]
-        let paragraphs = (notes + undoing + [short] + closing).map { paragraph in
-            paragraph.split(separator: "\n").flatMap(Self.wrapped).map(comment)
+        let sign = kind == .bind ? "//" : "#"
+        let isTerminal = TableLayout.current.isTerminal
+        let room = TableLayout.current.width.map { max($0 - sign.count - 1, Self.leastWidth) }
+        let comments = { (paragraph: String) in
+            paragraph.split(separator: "\n").flatMap { line in
+                line.hasPrefix(" ")
+                    ? [String(line)]
+                    : Prose.lines(
+                        of: line.split(separator: " "), width: min(room ?? .max, Self.width))
+            }.map { "\(sign) \($0.printable)" }
         }
-        let title = kind == .noResolver ? [] : [comment("\(kind.title): \(plan.summary).")]
-        let warnings = plan.foreignNames.map { Self.wrapped($0.warning[...]).map(comment) }
-        let all = (warnings + [title + lines] + paragraphs).joined(separator: [""])
+        let title = kind == .noResolver ? [] : ["\(sign) \(kind.title): \(plan.summary.printable)."]
+        let notesComeFirst = isTerminal && kind != .noResolver
+        let lines =
+            notesComeFirst ? lines.map { $0.replacing("see below.", with: "see above.") } : lines
+        let main =
+            plan.foreignNames.map { comments($0.warning) }
+            + [
+                room.map {
+                    Self.fitted(title, sign: sign, width: $0)
+                        + Self.fitted(lines, sign: sign, width: $0)
+                } ?? title + lines
+            ]
+        let rest = paragraphs(for: kind, plan, areFirst: notesComeFirst).map(comments)
+        let all = (notesComeFirst ? rest + main : main + rest).joined(separator: [""])
             .map { $0 + "\n" }.joined()
         return interpreter.map { "\($0) <<'END'\n\(all)END\n" } ?? all
     }
 
-    private static func wrapped(_ line: Substring) -> [String] {
-        guard !line.hasPrefix(" ") else { return [String(line)] }
-        return Prose.lines(of: line.split(separator: " "), width: width)
+    /// The notes, with those that every recipe has.
+    ///
+    /// - Parameter areFirst: whether they stand above the lines to paste.
+    private func paragraphs(for kind: ResolverKind, _ plan: ForwardingPlan, areFirst: Bool)
+        -> [String]
+    {
+        let short = "Short names (ssh web1) are optional. " + (shortNames ?? plan.shortNamesByDHCP)
+        let check =
+            isCheckable
+            ? (areFirst ? "Once you have added the lines below, test them" : "Then test it")
+                + " on a Proxmox host:\n  pipamctl resolver check --server RESOLVER-ADDRESS"
+            : "pipam cannot test this for you. To hide its reminder:\n  pipamctl resolver dismiss"
+        let undoing = removal.map { ["To take it out, \($0)"] } ?? []
+        let closing = kind == .noResolver ? [] : plan.omissions(for: kind) + [check]
+        return notes + undoing + [short] + closing
+    }
+
+    /// Wraps the comments among lines to paste, each part with its sign. Other lines stay whole.
+    private static func fitted(_ lines: [String], sign: String, width: Int) -> [String] {
+        var rest = lines.flatMap { $0.split(separator: "\n", omittingEmptySubsequences: false) }[
+            ...]
+        var made: [String] = []
+        while let line = rest.first {
+            let margin = line.prefix { $0 == " " }
+            let start = "\(margin)\(sign) "
+            let comment = rest.prefix { $0.hasPrefix(start) }
+            rest = rest.dropFirst(max(comment.count, 1))
+            made +=
+                comment.isEmpty
+                ? [String(line)]
+                : Prose.fitted(
+                    comment.map { $0.dropFirst(start.count) }, width: width - margin.count
+                )
+                .map { start + $0 }
+        }
+        return made
     }
 }
 
