@@ -163,7 +163,7 @@ extension AllocationService {
             do throws(ProviderError) {
                 if try await remove(due, at: entry.server, under: term) { mayBeMore = true }
             } catch {
-                backlogs[name]?.noteOutage(error, at: nil, atSeconds: clock())
+                backlogs[name]?.recordOutage(error, at: nil, atSeconds: clock())
                 failure = error
             }
             idle = await idleAllocations()
@@ -224,14 +224,14 @@ extension AllocationService {
                     logger.notice("\(row.warning(of: kept))")
                 }
                 gone.append(row)
-                backlogs[name]?.noteRemoval(of: row.number)
+                backlogs[name]?.recordRemoval(of: row.number)
                 streak = FailureStreak()
             } catch {
                 outage = streak.blamesServer(error) ? error : await server.failure(at: row.number)
                 if let outage {
-                    backlogs[name]?.noteOutage(outage, at: row.number, atSeconds: clock())
+                    backlogs[name]?.recordOutage(outage, at: row.number, atSeconds: clock())
                 } else {
-                    backlogs[name]?.noteRefusal(of: row.number, error, atSeconds: clock())
+                    backlogs[name]?.recordRefusal(of: row.number, error, atSeconds: clock())
                 }
             }
         }

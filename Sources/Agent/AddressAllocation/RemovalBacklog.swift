@@ -48,19 +48,19 @@ struct RemovalBacklog {
     func hasTried(_ number: UInt64) -> Bool { attempts[number] != nil }
 
     /// Records that a row is gone.
-    mutating func noteRemoval(of number: UInt64) {
+    mutating func recordRemoval(of number: UInt64) {
         attempts[number] = nil
         outage = nil
     }
 
     /// Records that the server answers, and does not remove this row.
-    mutating func noteRefusal(of number: UInt64, _ error: ProviderError, atSeconds now: UInt64) {
+    mutating func recordRefusal(of number: UInt64, _ error: ProviderError, atSeconds now: UInt64) {
         attempts[number] = Attempt(atSeconds: now, refusal: error)
         outage = nil
     }
 
     /// Records a failure that concerns every row, and at which one it was met.
-    mutating func noteOutage(_ error: ProviderError, at number: UInt64?, atSeconds now: UInt64) {
+    mutating func recordOutage(_ error: ProviderError, at number: UInt64?, atSeconds now: UInt64) {
         if let number {
             attempts[number] = Attempt(atSeconds: now, refusal: attempts[number]?.refusal)
         }

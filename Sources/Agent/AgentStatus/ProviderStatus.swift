@@ -155,7 +155,7 @@ package struct ProviderStatus: Sendable {
         }
         if let objects = report.objects { record(objects, report, request, &zone) }
         zones[report.zone] = zone
-        note(
+        markOpen(
             report.unread.filter { open[$0] == nil }.map { ($0, Self.unapproved) }, .unapproved,
             report.zone)
         guard let plan = report.plan else { return }
@@ -170,15 +170,15 @@ package struct ProviderStatus: Sendable {
                 isAdoptable: conflict.reason == .unmarked(isEqual: true), current: current,
                 wanted: wanted)
         }
-        note(report.refused.map { ($0.key, $0.value) }, .conflict, report.zone)
+        markOpen(report.refused.map { ($0.key, $0.value) }, .conflict, report.zone)
         if !report.isApproved {
-            note(steps.map { ($0.key, Self.unapproved) }, .unapproved, report.zone)
+            markOpen(steps.map { ($0.key, Self.unapproved) }, .unapproved, report.zone)
         } else if !request.mayWrite {
-            note(report.drifted.map { ($0, Self.drifted) }, .drifted, report.zone)
+            markOpen(report.drifted.map { ($0, Self.drifted) }, .drifted, report.zone)
         }
         if let brake = plan.brake {
             let held = plan.held.flatMap(\.steps).map(\.key)
-            note(held.map { ($0, "held back by the brake: \(brake)") }, .held, report.zone)
+            markOpen(held.map { ($0, "held back by the brake: \(brake)") }, .held, report.zone)
         }
     }
 
@@ -188,7 +188,7 @@ package struct ProviderStatus: Sendable {
         "the zone was never written to; see pipamctl plan show, then run pipamctl plan apply"
 
     /// Records these record sets as unresolved, each with its reason.
-    private mutating func note(
+    private mutating func markOpen(
         _ entries: [(RecordSetKey, String)], _ cause: OpenEntry.Cause, _ zone: String
     ) {
         for (key, reason) in entries {

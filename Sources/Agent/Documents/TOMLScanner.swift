@@ -67,13 +67,13 @@ struct TOMLScanner {
         for (index, part) in parts.enumerated() {
             path.append(.key(part))
             try refuseSecond(path, in: assigned)
-            note(path, startLine)
+            recordLine(path, startLine)
             let isLast = index == parts.count - 1
             if isList && isLast {
                 let count = listCounts[path, default: 0]
                 listCounts[path] = count + 1
                 path.append(.index(count))
-                note(path, startLine)
+                recordLine(path, startLine)
             } else if let count = listCounts[path] {
                 path.append(.index(count - 1))
             }
@@ -91,11 +91,11 @@ struct TOMLScanner {
         for part in parts.dropLast() {
             path.append(.key(part))
             try refuseSecond(path, in: assigned)
-            note(path, startLine)
+            recordLine(path, startLine)
         }
         path += parts.suffix(1).map(Step.key)
         guard lines[path] == nil else { throw givenTwice(path) }
-        note(path, startLine)
+        recordLine(path, startLine)
         guard path.count <= 2 * Self.maximumKeyParts else {
             throw failure("tables nested more than \(Self.maximumKeyParts) deep")
         }
@@ -144,7 +144,7 @@ struct TOMLScanner {
             skipBlanks(withNewlines: true)
             if consume(UInt8(ascii: "]")) { return }
             let elementPath = path + [.index(index)]
-            note(elementPath, line)
+            recordLine(elementPath, line)
             try value(at: elementPath, depth: depth)
             index += 1
             skipBlanks(withNewlines: true)
@@ -334,7 +334,7 @@ struct TOMLScanner {
     }
 
     /// Records the line where a key first appears; a later header may continue the same table.
-    private mutating func note(_ path: [Step], _ line: Int) {
+    private mutating func recordLine(_ path: [Step], _ line: Int) {
         if lines[path] == nil { lines[path] = line }
     }
 

@@ -100,7 +100,7 @@ extension Agent {
             // The settings are proposed once there is a cluster.
             try await files.replace(with: new)
         }
-        noteRestart(for: new.configuration, isAskedFor: isAskedFor)
+        reportPendingRestart(for: new.configuration, isAskedFor: isAskedFor)
         parts.set(new.problems, of: .configuration)
         stateStore.failures.clear(.usingConfiguration)
         threshold.level = new.configuration.loggerLevel
@@ -108,7 +108,7 @@ extension Agent {
     }
 
     /// Reports the changes of a new configuration that wait for a restart.
-    private func noteRestart(for new: Configuration, isAskedFor: Bool) {
+    private func reportPendingRestart(for new: Configuration, isAskedFor: Bool) {
         let keys = new.changesNeedingRestart(since: loaded.configuration).joined(separator: ", ")
         guard !keys.isEmpty else { return stateStore.failures.clear(.awaitingRestart) }
         stateStore.failures.set([.restartNeeded(for: keys)], of: .awaitingRestart)

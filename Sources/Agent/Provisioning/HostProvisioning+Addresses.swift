@@ -265,20 +265,20 @@ extension HostProvisioning {
         }
         try await reserve(
             Reservation(
-                pool: network.pool, key: Self.note(of: address), address: address,
+                pool: network.pool, key: Self.claimKey(of: address), address: address,
                 requester: requester), acceptsOffer: true)
     }
 
     package func unregister(
         _ address: IPAddress, in network: HostNetwork, for requester: String
     ) async throws(ProvisioningError) {
-        let end = ReservationEnd(.key(Self.note(of: address)), in: network.pool)
+        let end = ReservationEnd(.key(Self.claimKey(of: address)), in: network.pool)
         let outcome = try await submit(.freeAddress(end))
         if let refusal = outcome.refusal { throw Self.error(refusal) }
     }
 
     /// The claim key for an address that Foreman registers without a MAC address.
-    private static func note(of address: IPAddress) -> ClaimKey { .token("ipam \(address)") }
+    private static func claimKey(of address: IPAddress) -> ClaimKey { .token("ipam \(address)") }
 
     package func verifiedName(of address: String) async throws(ProvisioningError) -> String {
         try await HostNameLookup.verifiedName(of: address)

@@ -10,7 +10,7 @@ package struct DigestHistory: Sendable {
     private var digests: [DomainName: [ZoneDigest]] = [:]
 
     /// Records the digest of a zone as it is now; `nil` if the zone was removed.
-    mutating func note(_ apex: DomainName, _ digest: ZoneDigest?) {
+    mutating func recordDigest(_ apex: DomainName, _ digest: ZoneDigest?) {
         guard let digest else {
             digests[apex] = nil
             return

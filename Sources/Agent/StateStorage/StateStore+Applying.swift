@@ -132,7 +132,7 @@ extension StateStore: StateMachine {
     }
 
     private func recordDigests(_ apexes: some Collection<DomainName>) {
-        for apex in apexes { digests.note(apex, state.zones.digest(of: apex)) }
+        for apex in apexes { digests.recordDigest(apex, state.zones.digest(of: apex)) }
     }
 
     private func wakeReaders() {

@@ -71,7 +71,7 @@ struct PeerTLS: Sendable {
     }
 
     /// Whether one of our CAs issued the certificate.
-    func believes(_ certificate: Certificate) -> Bool {
+    func trusts(_ certificate: Certificate) -> Bool {
         caCertificates.contains { certificate.isIssued(by: $0) }
     }
 }

@@ -213,7 +213,7 @@ final class PeerHub {
         guard tls.credentials != self.tls.credentials else { return }
         self.tls = tls
         for connection in accepted.values {
-            if let certificate = connection.certificate, !tls.believes(certificate) {
+            if let certificate = connection.certificate, !tls.trusts(certificate) {
                 connection.refuse(.authority, "its CA is no longer trusted")
             }
         }

@@ -172,7 +172,7 @@ package final class PeerNetwork: PeerTransport {
             try await sender.send(to: replica, path: path)
             return true
         } catch {
-            log.note("snapshot not sent: \(error)", peer: "\(replica)")
+            log.logDetail("snapshot not sent: \(error)", peer: "\(replica)")
             return false
         }
     }

@@ -78,7 +78,7 @@ final class PeerLog: Sendable {
             if !isLasting { state.counters.refusals[.membership, default: 0] += 1 }
             return isLasting
         }
-        guard isLasting else { return note("refused: \(reason)", peer: peer) }
+        guard isLasting else { return logDetail("refused: \(reason)", peer: peer) }
         refused(
             .membership, peer: peer,
             reason: "\(reason); if it was removed, run pipam reset on it; if this host was away "
@@ -87,7 +87,7 @@ final class PeerLog: Sendable {
     }
 
     /// Logs a detail for debugging.
-    func note(_ text: String, peer: String) {
+    func logDetail(_ text: String, peer: String) {
         logger.debug("\(text)", metadata: ["peer": "\(peer)"])
     }
 }

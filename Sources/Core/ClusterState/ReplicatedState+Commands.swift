@@ -17,7 +17,7 @@ extension ReplicatedState {
     /// Carries out one command.
     ///
     /// - `node`: who proposed it; `nil` outside a log.
-    mutating func carryOut(_ command: Command, by node: NodeID?) -> CommandResult {
+    mutating func execute(_ command: Command, by node: NodeID?) -> CommandResult {
         defer {
             settleAddresses()
             settleCededNames()
@@ -158,7 +158,7 @@ extension ReplicatedState {
 
     /// Starts a new cluster: sets its clock and feature level, and admits the founder, if any.
     private mutating func found(_ founder: Member?, atSeconds seconds: UInt64) {
-        believe(seconds)
+        advanceClockUnchecked(seconds)
         guard let founder else {
             // Outside a log there is no other member that might not know the level.
             level = knownLevels.upperBound

@@ -114,7 +114,7 @@ package struct ReplicatedState: Sendable {
     var provisionNotes: [RecordSetKey: ProvisionNote] = [:]
     /// The keys for dynamic updates, by name.
     package internal(set) var updateKeys: [String: UpdateKey] = [:] {
-        didSet { noteACMEKeys() }
+        didSet { updateACMEKeys() }
     }
     /// When an update last succeeded, keyed by the name of its key. From level 5 on.
     package internal(set) var keySuccessSeconds: [String: UInt64] = [:]
@@ -197,8 +197,8 @@ package struct ReplicatedState: Sendable {
     package mutating func apply(_ command: Command) throws(ClusterStateError) -> [ZoneChange] {
         try check(command)
         index += 1
-        believe(command.timeSeconds)
-        let (outcome, changes) = carryOut(command, by: nil)
+        advanceClockUnchecked(command.timeSeconds)
+        let (outcome, changes) = execute(command, by: nil)
         if case .refused(let refusal) = outcome { throw .refused(refusal) }
         return changes
     }
@@ -207,7 +207,7 @@ package struct ReplicatedState: Sendable {
     package func trying(_ command: Command) -> (step: Applied.Step, state: ReplicatedState) {
         var state = self
         state.index += 1
-        let (outcome, changes) = state.carryOut(command, by: nil)
+        let (outcome, changes) = state.execute(command, by: nil)
         return (Applied.Step(command: command, outcome: outcome, changes: changes), state)
     }
 

@@ -218,7 +218,7 @@ extension ZoneJournal {
 
 extension ZoneSet {
     /// Adds the changes that led to a zone's current serial to its IXFR journal.
-    mutating func note(_ changes: [ZoneJournal.Change], in apex: DomainName) {
+    mutating func appendToJournal(_ changes: [ZoneJournal.Change], in apex: DomainName) {
         guard let zone = zones[apex] else { return }
         guard var journal = journals.removeValue(forKey: apex) else {
             journals[apex] = ZoneJournal(zone)
@@ -231,7 +231,7 @@ extension ZoneSet {
 
     /// Adds a rebuilt zone's differences from `former` to its IXFR journal. Without `former`,
     /// starts an empty journal.
-    mutating func note(_ apex: DomainName, since former: Zone?) {
+    mutating func updateJournal(_ apex: DomainName, since former: Zone?) {
         guard let zone = zones[apex], let former else {
             journals[apex] = zones[apex].map { ZoneJournal($0) }
             return
@@ -239,7 +239,7 @@ extension ZoneSet {
         let changes = zone.keys(differentFrom: former).map { key in
             ZoneJournal.Change(former: former.set(key), present: zone.set(key))
         }
-        note(changes, in: apex)
+        appendToJournal(changes, in: apex)
     }
 
     /// Drops all changes, so that secondaries get whole zones: it is not certain what earlier
@@ -256,7 +256,7 @@ extension ZoneSet {
             guard let journal = saved[apex],
                 journal.serial == zones[apex]?.serial || isServedSigned(apex)
             else {
-                note(apex, since: nil)
+                updateJournal(apex, since: nil)
                 continue
             }
             journals[apex] = journal

@@ -43,7 +43,7 @@ extension ZoneSet {
                 signed[apex]?.round = begun.round + 1
             }
             _ = advance(apex, atSeconds: seconds)
-            note(apex, since: nil)
+            updateJournal(apex, since: nil)
             openAll(of: apex)
             return .replaced(apex: apex, sets: zones[apex]?.allSets ?? [])
         }

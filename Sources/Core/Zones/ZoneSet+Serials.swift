@@ -21,7 +21,7 @@ extension ZoneSet {
                 return nil
             }
             let authority = advance(apex, atSeconds: seconds)
-            note([], in: apex)
+            appendToJournal([], in: apex)
             review(authority.map(\.key), in: apex)
             return .updated(ZoneDifference(apex: apex, removed: [], changed: authority))
         }

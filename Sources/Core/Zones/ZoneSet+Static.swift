@@ -41,13 +41,13 @@ extension ZoneSet {
     package mutating func setStatic(_ set: RecordSet?, at key: RecordSetKey) {
         guard statics.sets[key] != set else { return }
         let name = key.owner
-        noteOwn(key)
+        markOwnSetTouched(key)
         if key.type.isDivision, let apex = apex(of: name), zoneCuts[apex] != nil {
             touched.outerZones.insert(apex)
         }
         if key.type == .ptr {
             for name in ServiceNames.names(following: name) {
-                noteOwn(RecordSetKey(owner: name, type: .ptr))
+                markOwnSetTouched(RecordSetKey(owner: name, type: .ptr))
                 touched.names.insert(name)
             }
         }
@@ -61,9 +61,9 @@ extension ZoneSet {
     }
 
     /// Records for the next commit that a non-guest set is about to change, and what its name had.
-    mutating func noteOwn(_ key: RecordSetKey) {
+    mutating func markOwnSetTouched(_ key: RecordSetKey) {
         let types = rules.sharesNames ? Set(ownSets(at: key.owner).keys) : []
-        touched.note(key, wasOwn: isOwn(key.owner), types: types)
+        touched.recordTouched(key, wasOwn: isOwn(key.owner), types: types)
     }
 
     /// Replaces all static records and zones, before `restore`.

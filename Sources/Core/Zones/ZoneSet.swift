@@ -61,8 +61,8 @@ package struct ZoneSet: Sendable {
     package mutating func setClaims(_ claims: [StampedClaim], of guest: GuestID) {
         let previous = index.claims(of: guest)
         guard previous != claims else { return }
-        if rules.believesSightings { guestChanges.note(from: previous, to: claims) }
-        if rules.brakesGuests { evidentChanges.note(from: previous, to: claims) }
+        if rules.believesSightings { guestChanges.recordChange(from: previous, to: claims) }
+        if rules.brakesGuests { evidentChanges.recordChange(from: previous, to: claims) }
         touch(previous)
         index.replace(of: guest, with: claims)
         touch(claims)
@@ -93,7 +93,7 @@ package struct ZoneSet: Sendable {
             markSightings(in: &open)
             markEvidentChanges(in: &open)
         }
-        noteReturns(atSeconds: seconds)
+        reportReturnsToBrakes(atSeconds: seconds)
         guestChanges = GuestChanges()
         evidentChanges = EvidentChanges()
         lastTouchedCount = open.values.reduce(0) { $0 + $1.count }
@@ -392,7 +392,7 @@ extension ZoneSet {
                 continue
             }
             _ = advance(apex, atSeconds: seconds)
-            note(apex, since: before[apex])
+            updateJournal(apex, since: before[apex])
             review(apex, since: before[apex])
             changes.append(.replaced(apex: apex, sets: zones[apex]?.allSets ?? []))
         }

@@ -222,12 +222,12 @@ package final class HostObserver {
             let table = try linkBudget.pay { () throws(HostNetworkError) in
                 try LinkTable(askedOf: kernel, besides: files.switchDatabase)
             }
-            note(nil)
+            setKernelError(nil)
             apply(table, now)
             changes.concernsAddresses = true
             if mustPollInside { changes.namespaces.formUnion(model.namespaces.keys) }
         } catch {
-            note("\(error)")
+            setKernelError("\(error)")
             changes.isIncomplete = true
             nextAttempt = .now + Self.retryInterval
         }
@@ -343,7 +343,7 @@ package final class HostObserver {
     }
 
     /// Records or clears the kernel error, and reports a change to the clients in a heartbeat.
-    private func note(_ problem: String?) {
+    private func setKernelError(_ problem: String?) {
         guard problem != self.problem else { return }
         self.problem = problem
         server.enqueue(.heartbeat)

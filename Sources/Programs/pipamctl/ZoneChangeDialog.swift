@@ -50,20 +50,20 @@ struct ZoneChangeDialog {
     /// `nil` if the person at the terminal declined the change.
     private func run(with client: ControlClient) async throws -> RecordChangeAnswer.Outcome? {
         let isAsked = file != "-" && question.isAsked(common, isDryRun: isDryRun)
-        guard isAsked else { return try await carryOut(client, shown: nil) }
+        guard isAsked else { return try await submit(client, shown: nil) }
         let shown = try await client.answer(to: try makeCall(true, nil))
         // Without changes there is no prompt. The agent gives the reason for a refusal.
         guard shown.outcome == .shown, takesNames || shown.guests.isEmpty,
             removesRecords || shown.removed == 0
-        else { return try await carryOut(client, shown: nil) }
+        else { return try await submit(client, shown: nil) }
         try StandardStreams.emit(shown.text(of: file))
         guard try question.confirm() else { return nil }
-        return try await carryOut(client, shown: shown.version)
+        return try await submit(client, shown: shown.version)
     }
 
     /// Sends the change and prints the result. `shown` is the version that the user previewed,
     /// which the records must still have.
-    private func carryOut(_ client: ControlClient, shown: UInt64?) async throws
+    private func submit(_ client: ControlClient, shown: UInt64?) async throws
         -> RecordChangeAnswer.Outcome
     {
         let call = try makeCall(isDryRun, shown)

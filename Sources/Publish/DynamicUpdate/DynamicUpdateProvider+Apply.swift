@@ -33,12 +33,13 @@ extension DynamicUpdateProvider {
                 let request = RequestWriter(
                     of: groups, to: copy.apex, id: .random(in: .min ... .max))
                 let answer = try await conversation.ask(request, for: .update(copy.apex))
-                let failure = Self.note(answer.code, to: groups, of: copy.apex, &queue, failures)
+                let failure = Self.recordOutcome(
+                    answer.code, to: groups, of: copy.apex, &queue, failures)
                 if let failure { return (queue, failure) }
             }
             return (queue, nil)
         }
-        for _ in 0..<queue.accepted { finder.watch.noteWrite(to: copy.apex) }
+        for _ in 0..<queue.accepted { finder.watch.recordWrite(to: copy.apex) }
         suspects = queue.suspects
         serverFailures[zone] = queue.failures
         if let failure { throw failure }
@@ -110,7 +111,7 @@ extension DynamicUpdateProvider {
 
     /// Handles the response code of an update (RFC 2136 section 3). Returns why nothing more should
     /// be sent; `nil` to continue.
-    private static func note(
+    private static func recordOutcome(
         _ code: UInt16, to groups: [UpdateGroup], of apex: DomainName, _ queue: inout UpdateQueue,
         _ failures: Failures
     ) -> ProviderError? {

@@ -39,7 +39,7 @@ extension DynamicUpdateProvider {
                 }
                 return try await Self.fetch(apex, &conversation)
             }
-            finder.note(serial: copy.serial, of: apex)
+            finder.recordSerial(serial: copy.serial, of: apex)
             copies[zone] = copy
             return copy
         } catch {

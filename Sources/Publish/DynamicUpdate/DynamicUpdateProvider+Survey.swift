@@ -134,12 +134,12 @@ extension DynamicUpdateProvider {
                 let question = waiting[Int(message.header.id &- first)]
                 switch ZoneFinder.finding(message, for: question.asked) {
                 case .zone(let zone):
-                    finder.note(question.name, zone: zone, now: .now)
+                    finder.recordZone(question.name, zone: zone, now: .now)
                     if let serial = ZoneFinder.serial(in: message) {
-                        finder.note(serial: serial, of: zone)
+                        finder.recordSerial(serial: serial, of: zone)
                     }
                 case .none:
-                    finder.note(question.name, zone: nil, now: .now, isVerified: isVerified)
+                    finder.recordZone(question.name, zone: nil, now: .now, isVerified: isVerified)
                 case .above(let name): further.append((question.name, name))
                 case .failed(let code):
                     failed[question.name] = conversation.failures.refused(

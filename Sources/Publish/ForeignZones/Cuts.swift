@@ -43,7 +43,7 @@ package struct Cuts: Sendable {
     /// delegated: a server looks for NS first (RFC 1034 section 4.3.2, RFC 6672 section 3.2).
     ///
     /// - `names`: the name servers of an NS record set.
-    package mutating func note(_ key: RecordSetKey, hosts names: [DomainName] = []) {
+    package mutating func recordSet(_ key: RecordSetKey, hosts names: [DomainName] = []) {
         if key.type == .ns, key.owner != apex {
             points[key.owner] = .delegation
             hosts[key.owner] = names

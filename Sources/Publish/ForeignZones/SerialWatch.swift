@@ -20,7 +20,7 @@ package struct SerialWatch: Sendable {
     ///
     /// Otherwise it is taken to add one. Asking afterwards would hide what others wrote meanwhile,
     /// whereas a wrong guess only costs a comparison.
-    package mutating func noteWrite(
+    package mutating func recordWrite(
         to zone: DomainName, from old: UInt32? = nil, to new: UInt32? = nil
     ) {
         if let old { see(old, of: zone) }

@@ -11,7 +11,7 @@ package struct ZoneChanges: Sendable {
     /// Records all zones of a server with their serials. Returns those that were added, removed or
     /// restored since the last call.
     @discardableResult
-    package mutating func note(_ present: [DomainName: UInt32]) -> Set<DomainName> {
+    package mutating func recordSerials(_ present: [DomainName: UInt32]) -> Set<DomainName> {
         defer { serials = present }
         guard let serials else { return [] }
         var found = Set(present.keys).symmetricDifference(serials.keys)
@@ -26,7 +26,7 @@ package struct ZoneChanges: Sendable {
 
     /// Records the serial after a change of ours: a zone restored from a backup may have the one
     /// before.
-    package mutating func note(_ zone: DomainName, serial: UInt32) {
+    package mutating func recordSerial(_ zone: DomainName, serial: UInt32) {
         if let earlier = serials?[zone], Self.isEarlier(serial, than: earlier) {
             changed.insert(zone)
         }

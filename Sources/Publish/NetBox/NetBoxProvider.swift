@@ -77,7 +77,7 @@ package actor NetBoxProvider: IPAMProvider {
     }
 
     /// Applies a plan, up to 100 objects a request: dependencies first, removals last.
-    package func carryOut(
+    package func write(
         _ steps: [IPAMPlan<[NetBoxOperation]>.Step],
         mayWrite: @escaping @Sendable () async throws(ProviderError) -> Void
     ) async -> IPAMOutcome {

@@ -64,7 +64,7 @@ package actor PHPIPAMProvider: IPAMProvider {
     }
 
     /// Applies a plan, one address a request, removals last.
-    package func carryOut(
+    package func write(
         _ steps: [IPAMPlan<[PHPIPAMOperation]>.Step],
         mayWrite: @escaping @Sendable () async throws(ProviderError) -> Void
     ) async -> IPAMOutcome {
@@ -88,12 +88,12 @@ package actor PHPIPAMProvider: IPAMProvider {
         let networks = try await reader.networks(needsVRFs: needsVRFs)
         var listing = try await reader.everything(networks, needing: settings.sections)
         if !listing.gaps.isEmpty {
-            notePlaces(of: request.guests.values)
+            addPlaces(of: request.guests.values)
             let known = request.claims.addresses.union(places.values.joined())
             try await reader.fill(&listing, with: known, networks)
         }
         places = [:]
-        notePlaces(of: request.guests.values)
+        addPlaces(of: request.guests.values)
         for row in listing.rows {
             if let mark = row.guestMark(settings) { places[mark, default: []].insert(row.address) }
         }
@@ -105,7 +105,7 @@ package actor PHPIPAMProvider: IPAMProvider {
         of ids: Set<GuestID>, in request: IPAMPlanRequest, _ networks: PHPIPAMNetworks
     ) async throws(ProviderError) -> [PHPIPAMRow] {
         let guests = ids.compactMap { request.guests[$0] }
-        notePlaces(of: guests)
+        addPlaces(of: guests)
         guard let ours = try await reader.marked(by: settings.cluster, networks) else {
             let known = ids.flatMap { places[GuestMark($0, of: settings.cluster)] ?? [] }
             return try await reader.rows(of: Set(known), networks)
@@ -115,7 +115,7 @@ package actor PHPIPAMProvider: IPAMProvider {
     }
 
     /// Adds the guests' current IP addresses to `places`.
-    private func notePlaces(of guests: some Sequence<IPAMGuest>) {
+    private func addPlaces(of guests: some Sequence<IPAMGuest>) {
         for guest in guests {
             places[GuestMark(guest.id, of: settings.cluster), default: []]
                 .formUnion(guest.ipAddresses)

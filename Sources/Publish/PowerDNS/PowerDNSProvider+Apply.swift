@@ -26,7 +26,7 @@ extension PowerDNSProvider {
         defer {
             zones[zone]?.suspects = queue.suspects
             zones[zone]?.failures = queue.failures
-            zones[zone]?.noteWritten(queue.outcome.done)
+            zones[zone]?.markWritten(queue.outcome.done)
         }
         try await readAhead(chunk, in: zone)
         while try await write(chunk, to: zone, by: end, &queue) == .withoutComments {
@@ -80,7 +80,7 @@ extension PowerDNSProvider {
                 guard try queue.handle(response, to: patch, of: zone, key: key) else {
                     return .withoutComments
                 }
-                if response.isSuccess { noteChange(of: zone, response, raised: serial) }
+                if response.isSuccess { recordSerial(of: zone, response, raised: serial) }
             } catch let error as HTTPError {
                 // The zone may have changed before the answer was lost.
                 zones[zone]?.needsRectifying = true

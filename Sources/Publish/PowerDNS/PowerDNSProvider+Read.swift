@@ -85,7 +85,7 @@ extension PowerDNSProvider {
                 return false
             }
             for set in sets {
-                if set.isServed { cuts.note(set.key, hosts: set.hosts) }
+                if set.isServed { cuts.recordSet(set.key, hosts: set.hosts) }
                 contents.add(set)
             }
             // A set without a mark as a comment may have one in the registry.

@@ -24,7 +24,7 @@ extension PowerDNSProvider {
         let (placed, created) = placement.place(keys, in: &survey)
         let used = placed.union(listed.intersection(present.keys))
         let found = ServerZone.serials(document)
-        let changed = changes.note(found)
+        let changed = changes.recordSerials(found)
         for zone in changed where found[zone] == nil { serials.forget(zone) }
         for (zone, serial) in found { serials.see(serial, of: zone) }
         remember(present, changed: changed)

@@ -130,16 +130,16 @@ extension PowerDNSProvider {
     }
 
     /// Records the serial that a change brought.
-    func noteChange(of zone: String, _ response: HTTPResponse, raised: RaisedSerial?) {
-        zones[zone]?.noteChange(now: .now)
+    func recordSerial(of zone: String, _ response: HTTPResponse, raised: RaisedSerial?) {
+        zones[zone]?.recordChange(now: .now)
         let reported = response.header("X-PDNS-New-Serial").flatMap { UInt32($0) }
         guard let name = zones[zone]?.name else { return }
         let serial = raised?.serial ?? reported
         let former = response.header("X-PDNS-Old-Serial").flatMap { UInt32($0) }
         // PowerDNS 4.7 reports the new serial as the old one too.
         let isTold = raised == nil && former != nil && former != reported
-        serials.noteWrite(to: name, from: isTold ? former : serial.map { $0 &- 1 }, to: serial)
-        if let serial { changes.note(name, serial: serial) }
+        serials.recordWrite(to: name, from: isTold ? former : serial.map { $0 &- 1 }, to: serial)
+        if let serial { changes.recordSerial(name, serial: serial) }
     }
 
     /// The details of a zone. The survey does not read those of zones without wanted records.

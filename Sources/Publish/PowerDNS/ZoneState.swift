@@ -110,7 +110,7 @@ struct ZoneState {
     }
 
     /// Records which sets were written: their marks are orphaned no longer.
-    mutating func noteWritten(_ keys: [RecordSetKey]) {
+    mutating func markWritten(_ keys: [RecordSetKey]) {
         orphaned.subtract(keys)
         guard !keys.isEmpty else { return }
         // There are no names between the apex and those directly below it.
@@ -119,7 +119,7 @@ struct ZoneState {
     }
 
     /// Records a change of the zone.
-    mutating func noteChange(now: ContinuousClock.Instant) { nextSecond = now + .seconds(1) }
+    mutating func recordChange(now: ContinuousClock.Instant) { nextSecond = now + .seconds(1) }
 
     /// The names among `places` that were not read since the last survey; with `withMarks`, also
     /// those whose TXT marks were not read for all record types.

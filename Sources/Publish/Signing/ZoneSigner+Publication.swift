@@ -280,19 +280,21 @@ extension ZoneSigner {
         if tree.isSigned(set.key) {
             sign(set, content, &draft)
         } else {
-            note(set.unsigned, content, &draft)
+            addToPublication(set.unsigned, content, &draft)
             tally.count(set.unsigned, 1)
         }
     }
 
     /// Adds a set to the draft, and queues it for `signAll`.
     private mutating func sign(_ set: RecordSet, _ content: Content, _ draft: inout Draft) {
-        note(set.unsigned, content, &draft)
+        addToPublication(set.unsigned, content, &draft)
         draft.toSign.append(set)
     }
 
     /// Adds a set to the publication.
-    private mutating func note(_ set: RecordSet, _ content: Content, _ draft: inout Draft) {
+    private mutating func addToPublication(
+        _ set: RecordSet, _ content: Content, _ draft: inout Draft
+    ) {
         if let former = content.published(set.key) { leave(former, draft.seconds) }
         draft.changed[set.key] = set
     }
@@ -308,7 +310,7 @@ extension ZoneSigner {
                     caches, after: draft.seconds)
             }
             guard signed.key == soaKey else {
-                noteDue(signed, atSeconds: draft.seconds)
+                scheduleResigning(signed, atSeconds: draft.seconds)
                 continue
             }
             let end = SetSigner.expirationSeconds(of: signed, atSeconds: draft.seconds)

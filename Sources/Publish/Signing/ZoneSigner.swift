@@ -145,7 +145,7 @@ extension ZoneSigner {
             if tree.isSigned(key)
                 ? signer.isSignedRight(set, atSeconds: seconds) : set.signatures.isEmpty
             {
-                noteDue(set, atSeconds: seconds)
+                scheduleResigning(set, atSeconds: seconds)
             } else {
                 pending.insert(key)
             }
@@ -182,7 +182,7 @@ extension ZoneSigner {
                 missing.append(key)
             }
         }
-        for set in right { noteDue(set, atSeconds: seconds) }
+        for set in right { scheduleResigning(set, atSeconds: seconds) }
         pending.formUnion(missing)
         let madeCount = published.keys.reduce(0) { $0 + ($1.type.isMadeBySigning ? 1 : 0) }
         guard madeCount > right.count else { return }
@@ -239,9 +239,9 @@ extension ZoneSigner {
     }
 
     /// Notes when a set is to be signed again.
-    mutating func noteDue(_ set: RecordSet, atSeconds seconds: UInt64) {
+    mutating func scheduleResigning(_ set: RecordSet, atSeconds seconds: UInt64) {
         if let end = SetSigner.expirationSeconds(of: set, atSeconds: seconds) {
-            due.note(set.key, expirationSeconds: end)
+            due.recordExpiration(set.key, expirationSeconds: end)
         }
     }
 

@@ -41,7 +41,7 @@ extension WebhookProvider {
             let now = clock()
             textPauses[zone] = now..<now + Self.textPauseSeconds
         }
-        noteCompleted(in: zone, writer.sender.records, kept: writer.kept)
+        recordCompleted(in: zone, writer.sender.records, kept: writer.kept)
         counts[zone] = writer.sender.records.endpoints.count
         if let failure, writer.outcome.done.isEmpty {
             failures += 1

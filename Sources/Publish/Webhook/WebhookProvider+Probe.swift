@@ -49,7 +49,7 @@ extension WebhookProvider {
     }
 
     /// Records the outcome of an attempt to list the records.
-    func noteListing(failure: ProviderError?) {
+    func recordListing(failure: ProviderError?) {
         guard failure?.kind != .cancelled else { return }
         let wasWell = listing.map { $0.failure == nil } ?? false
         listing = Listing(
@@ -63,9 +63,9 @@ extension WebhookProvider {
             let owners = try await listForgivingly().map(\.key.owner)
             // Some providers list nothing if they cannot log in.
             emptied.formUnion(filled.filter { zone in !owners.contains { $0.isAtOrBelow(zone) } })
-            noteListing(failure: nil)
+            recordListing(failure: nil)
         } catch {
-            noteListing(failure: error)
+            recordListing(failure: error)
         }
     }
 

@@ -107,7 +107,7 @@ extension WebhookProvider {
         let kept = await store.marks()
         let entries = records.entries(
             cluster: settings.cluster, interim: settings.interim, kept: kept,
-            completed: noteCompleted(in: zone, records, kept: kept), wanted: wanted[zone] ?? [],
+            completed: recordCompleted(in: zone, records, kept: kept), wanted: wanted[zone] ?? [],
             ttls: adjusted.mapValues(\.wanted.ttlSeconds))
         let obstacles = records.obstacles
         let refused = Set(adjusted.filter { $0.value.endpoint == nil }.keys)
@@ -132,10 +132,10 @@ extension WebhookProvider {
         }
         do {
             let records = try await client.records(of: apex, settings)
-            noteListing(failure: nil)
+            recordListing(failure: nil)
             return records
         } catch {
-            noteListing(failure: error)
+            recordListing(failure: error)
             throw error
         }
     }

@@ -33,7 +33,7 @@ extension WebhookProvider {
         await turn.begin()
         defer { turn.end() }
         let records = try await records(of: zone)
-        let marks = noteCompleted(in: zone, records, kept: await store.marks())
+        let marks = recordCompleted(in: zone, records, kept: await store.marks())
         var kept: [RecordSetKey: String] = [:]
         var changes: [ChangeSender.Group] = []
         for (key, mark) in marks.sorted(by: { $0.key < $1.key }) {
@@ -52,13 +52,13 @@ extension WebhookProvider {
             // A portion that the deadline breaks off may leave a set without its mark.
             if end - .now < settings.writeDeadline / 2 { break }
         }
-        noteCompleted(in: zone, sender.records, kept: await store.marks())
+        recordCompleted(in: zone, sender.records, kept: await store.marks())
     }
 
     /// Remembers and returns the marks that name a former version, although the change was seen to
     /// be done, now or earlier.
     @discardableResult
-    func noteCompleted(
+    func recordCompleted(
         in zone: String, _ records: ZoneRecords, kept: [RecordSetKey: String]
     ) -> [RecordSetKey: WrittenMark] {
         var sealer = Sealer(cluster: settings.cluster, interim: settings.interim)

@@ -54,27 +54,27 @@ extension ZonePlan {
         let steps = groups.flatMap(\.steps)
         let heldSteps = held.flatMap(\.steps)
         var text = heading(steps: steps.count, held: heldSteps.count).printable + "\n"
-        text += note("problem", problem)
-        for warning in warnings { text += note("warning", warning) }
-        for line in notes ?? [] { text += note("note", line) }
+        text += labelledLine("problem", problem)
+        for warning in warnings { text += labelledLine("warning", warning) }
+        for line in notes ?? [] { text += labelledLine("note", line) }
         text += Self.table(steps)
         if let brake {
-            text += note(
+            text += labelledLine(
                 "held back", "\(brake); pipamctl plan apply --force lets it through once")
         }
         text += Self.table(heldSteps)
         for conflict in conflicts {
-            text += note(
+            text += labelledLine(
                 "conflict",
                 "\(conflict.name) \(conflict.type): \(conflict.reason)\(conflict.difference)")
         }
         if !isApproved, !steps.isEmpty {
-            text += note("not approved", "nothing is written before pipamctl plan apply")
+            text += labelledLine("not approved", "nothing is written before pipamctl plan apply")
         }
         return text
     }
 
-    private func note(_ word: String, _ message: String?) -> String {
+    private func labelledLine(_ word: String, _ message: String?) -> String {
         message.map { "  \(word): \($0)".printable + "\n" } ?? ""
     }
 

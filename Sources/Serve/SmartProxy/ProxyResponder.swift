@@ -19,7 +19,7 @@ struct ProxyResponder: Sendable {
         ) { () throws(ProxyFailure) in try await reply(to: request, path, module) }
         let given = result ?? .failure(ProxyFailure(504, "The cluster did not answer in time"))
         let answer = response(given, to: request, module)
-        note(request, path, module, given, answer.status)
+        logRequest(request, path, module, given, answer.status)
         return answer
     }
 
@@ -145,14 +145,14 @@ struct ProxyResponder: Sendable {
     }
 
     /// Records a finished request in the `RequestLog` and in the agent's log.
-    private func note(
+    private func logRequest(
         _ request: ServedRequest, _ path: Substring, _ module: ProxyModule?,
         _ reply: Result<ProxyReply, ProxyFailure>, _ status: Int
     ) {
         let identifier = request.header("X-Request-Id").map { String($0.prefix(8)) }
         var text = "\(request.method) \(path.prefix(Self.shownPathLength)) \(status)"
         if case .failure(let failure) = reply { text += ": \(failure.text.prefix(200))" }
-        log.note(text, module: module, status: status, request: identifier)
+        log.recordRequest(text, module: module, status: status, request: identifier)
         // Foreman shows only the status of a failed request, so the log has the reason.
         let level: Logger.Level =
             switch status {

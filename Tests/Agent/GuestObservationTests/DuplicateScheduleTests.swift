@@ -40,16 +40,16 @@ import Testing
         return seconds.filter { second in
             let now = Self.start + second
             guard let suspect = schedule.due(atSeconds: now).first else { return false }
-            schedule.note(answers, about: suspect, atSeconds: now)
+            schedule.recordOutcome(answers, about: suspect, atSeconds: now)
             return true
         }
     }
 
     @Test mutating func pausesGrowUntilTheSilentDeviceIsHeard() {
         #expect(rounds(in: 0..<1_000, answering: 1) == [0, 10, 50, 210, 850])
-        schedule.note(devices[0].mac, heardAt: address)
+        schedule.resetBackoff(devices[0].mac, heardAt: address)
         #expect(rounds(in: 1_000..<1_010, answering: 1).isEmpty)
-        schedule.note(devices[1].mac, heardAt: address)
+        schedule.resetBackoff(devices[1].mac, heardAt: address)
         #expect(rounds(in: 1_010..<1_020, answering: 1) == [1_010])
     }
 

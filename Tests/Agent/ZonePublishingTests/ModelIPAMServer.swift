@@ -47,7 +47,7 @@ actor ModelIPAMServer: IPAMProvider {
         return plan
     }
 
-    func carryOut(
+    func write(
         _ steps: [IPAMPlan<IPAMGuest?>.Step],
         mayWrite: @escaping @Sendable () async throws(ProviderError) -> Void
     ) async -> IPAMOutcome {

@@ -96,8 +96,8 @@ import Zones
         var history = DigestHistory()
         #expect(history.latest(of: apex).isEmpty)
         for serial in 1...UInt32(DigestHistory.serialLimit + 2) {
-            history.note(apex, digest(serial, wrong))
-            history.note(apex, digest(serial, right))
+            history.recordDigest(apex, digest(serial, wrong))
+            history.recordDigest(apex, digest(serial, right))
         }
         #expect(history.latest(of: apex).count == DigestHistory.serialLimit)
         #expect(history.latest(of: apex).last == digest(3, right))
@@ -108,7 +108,7 @@ import Zones
         #expect(answer.sums.count == DigestRequest.serialLimit)
         #expect(answer.sums.values.allSatisfy { $0 == right })
         #expect(history.answer([DigestRequest(zone: "not..a.name", serials: [1])]).isEmpty)
-        history.note(apex, nil)
+        history.recordDigest(apex, nil)
         #expect(history.zones.isEmpty)
         #expect(history.answer(requests[0]).first?.digests.isEmpty == true)
     }
@@ -117,7 +117,7 @@ import Zones
         var history = DigestHistory()
         for number in 0..<1_200 {
             let apex = try #require(DomainName("z\(number).example.com"))
-            history.note(apex, digest(1, right))
+            history.recordDigest(apex, digest(1, right))
         }
         #expect(history.requests.map(\.count) == [500, 500, 200])
         let request = PeerRequest.digests(history.requests[2])

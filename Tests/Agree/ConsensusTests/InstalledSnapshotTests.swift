@@ -23,7 +23,7 @@ import Testing
             let (log, found) = try open()
             #expect(found.snapshot == nil)
             #expect(found.entries == entries)
-            try log.noteSnapshot(try LogFixture.keepSnapshot(at: index, term: 5, log))
+            try log.recordSnapshot(try LogFixture.keepSnapshot(at: index, term: 5, log))
         }
         #expect(try open().log.snapshots.descriptors().isEmpty)
     }
@@ -33,7 +33,7 @@ import Testing
         try LogFixture.make(in: scratch.path, entries)
         do {
             let (log, _) = try open()
-            try log.noteSnapshot(try LogFixture.keepSnapshot(at: 100, term: 5, log))
+            try log.recordSnapshot(try LogFixture.keepSnapshot(at: 100, term: 5, log))
         }
         let mark = try Scratch.octets(scratch.path + "/synced")
         let next = LogFixture.entry(6, term: 3, [6])
@@ -55,13 +55,13 @@ import Testing
         do {
             let (log, _) = try open()
             used = try LogFixture.keepSnapshot(at: 3, term: 2, log)
-            try log.noteSnapshot(used)
+            try log.recordSnapshot(used)
         }
         for index: UInt64 in [100, 110, 120] {
             let (log, found) = try open()
             #expect(found.snapshot == used)
             #expect(found.entries == Array(entries.suffix(2)))
-            try log.noteSnapshot(try LogFixture.keepSnapshot(at: index, term: 5, log))
+            try log.recordSnapshot(try LogFixture.keepSnapshot(at: index, term: 5, log))
         }
         let (log, found) = try open()
         #expect(found.snapshot == used)
@@ -75,7 +75,7 @@ import Testing
         do {
             let (log, _) = try open()
             descriptor = try LogFixture.keepSnapshot(at: 100, term: 5, log)
-            try log.noteSnapshot(descriptor)
+            try log.recordSnapshot(descriptor)
             // The leader's next message may have come in the same round.
             try log.append(
                 [next], state: HardState(term: 5, vote: nil, commit: 100), mustSync: true)
@@ -92,7 +92,7 @@ import Testing
         let before = try Scratch.octets(segment)
         do {
             let (log, _) = try open()
-            try log.noteSnapshot(try LogFixture.keepSnapshot(at: 100, term: 5, log))
+            try log.recordSnapshot(try LogFixture.keepSnapshot(at: 100, term: 5, log))
             try log.append([], state: HardState(term: 5, vote: nil, commit: 100), mustSync: true)
         }
         try Scratch.write(before, to: segment)

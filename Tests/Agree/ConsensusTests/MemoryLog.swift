@@ -30,7 +30,7 @@ final class MemoryLog: ReplicaLog {
         if mustSync { syncedState = contents.hardState }
     }
 
-    func noteSnapshot(_ descriptor: SnapshotDescriptor) throws(ConsensusError) {
+    func recordSnapshot(_ descriptor: SnapshotDescriptor) throws(ConsensusError) {
         let isKnown = contents.entries.contains {
             $0.index == descriptor.index && $0.term == descriptor.term
         }

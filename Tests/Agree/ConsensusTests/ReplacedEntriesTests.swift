@@ -107,7 +107,7 @@ import Testing
                 (5...9).map { LogFixture.entry($0, term: 6, [1]) },
                 state: HardState(term: 6, vote: nil, commit: 4), mustSync: true)
             let snapshot = try LogFixture.keepSnapshot(at: 7, term: 5, log)
-            try log.noteSnapshot(snapshot)
+            try log.recordSnapshot(snapshot)
             try log.append([], state: HardState(term: 7, vote: nil, commit: 7), mustSync: true)
         }
         let found = try LogFixture.load(scratch.path)
@@ -174,7 +174,7 @@ import Testing
         do {
             let log = try WriteAheadLog(in: scratch.path, identity: LogFixture.identity)
             _ = try log.load()
-            try log.noteSnapshot(try LogFixture.keepSnapshot(at: 100, term: 5, log))
+            try log.recordSnapshot(try LogFixture.keepSnapshot(at: 100, term: 5, log))
             try log.append(
                 [next], state: HardState(term: 5, vote: nil, commit: 101), mustSync: true)
         }

@@ -15,13 +15,13 @@ import Testing
         var finder = ZoneFinder()
         let inside = try Sample.name("x.b.example.net.")
         let outside = try Sample.name("2.0.192.in-addr.arpa.")
-        finder.note(outside, zone: nil, now: now, isVerified: false)
-        finder.note(inside, zone: nil, now: now, isVerified: false)
+        finder.recordZone(outside, zone: nil, now: now, isVerified: false)
+        finder.recordZone(inside, zone: nil, now: now, isVerified: false)
         #expect(finder.contradictions.first == nil)
         let apex = try Sample.name("example.net.")
-        finder.note(try Sample.name("a.example.net."), zone: apex, now: now)
+        finder.recordZone(try Sample.name("a.example.net."), zone: apex, now: now)
         #expect(finder.contradictions.first == inside)
-        finder.note(inside, zone: nil, now: now)
+        finder.recordZone(inside, zone: nil, now: now)
         #expect(finder.contradictions.first == nil)
     }
 
@@ -36,6 +36,6 @@ import Testing
 extension DynamicUpdateProvider {
     /// An unsigned answer said that no zone holds the name.
     fileprivate func noteDenial(of name: DomainName) {
-        finder.note(name, zone: nil, now: .now, isVerified: false)
+        finder.recordZone(name, zone: nil, now: .now, isVerified: false)
     }
 }

@@ -154,8 +154,8 @@ import Testing
         var finder = ZoneFinder()
         #expect(finder.unknown(names, now: now) == names.sorted())
         let zone = try Sample.name("net.")
-        finder.note(try Sample.name("a.net."), zone: zone, now: now)
-        finder.note(try Sample.name("b.net."), zone: nil, now: now)
+        finder.recordZone(try Sample.name("a.net."), zone: zone, now: now)
+        finder.recordZone(try Sample.name("b.net."), zone: nil, now: now)
         #expect(finder.unknown(names, now: now) == [try Sample.name("c.net.")])
         #expect(finder.zone(around: try Sample.name("a.net.")) == zone)
         #expect(finder.zone(around: try Sample.name("b.net.")) == nil)
@@ -174,15 +174,15 @@ import Testing
         let name = try Sample.name("a.b.net.")
         let zone = try Sample.name("net.")
         var finder = ZoneFinder()
-        finder.note(name, zone: nil, now: now, isVerified: false)
+        finder.recordZone(name, zone: nil, now: now, isVerified: false)
         // Nothing that is known contradicts the answer.
         #expect(finder.contradictions.first == nil)
-        finder.note(try Sample.name("c.org."), zone: try Sample.name("org."), now: now)
+        finder.recordZone(try Sample.name("c.org."), zone: try Sample.name("org."), now: now)
         #expect(finder.contradictions.first == nil)
-        finder.note(try Sample.name("c.net."), zone: zone, now: now)
+        finder.recordZone(try Sample.name("c.net."), zone: zone, now: now)
         #expect(finder.contradictions.first == name)
         // A signed answer is believed: the zone may be delegated there.
-        finder.note(name, zone: nil, now: now)
+        finder.recordZone(name, zone: nil, now: now)
         #expect(finder.contradictions.first == nil)
     }
 
@@ -198,12 +198,12 @@ import Testing
             return try #require(DomainName(label: label, in: zone))
         }
         for number in 0..<ZoneFinder.maximum {
-            finder.note(try name(number), zone: zone, now: now)
+            finder.recordZone(try name(number), zone: zone, now: now)
         }
         let known = Set(try (0..<100).map(name))
         #expect(finder.unknown(known, now: now).isEmpty)
         // Old entries are dropped first; if there are none, all are.
-        finder.note(try name(ZoneFinder.maximum), zone: zone, now: now)
+        finder.recordZone(try name(ZoneFinder.maximum), zone: zone, now: now)
         #expect(finder.unknown(known, now: now).count == 100)
         #expect(finder.zone(around: try name(ZoneFinder.maximum)) == zone)
     }
@@ -212,10 +212,10 @@ import Testing
         var finder = ZoneFinder()
         let now = ContinuousClock.now
         let zone = try Sample.name("example.net.")
-        finder.note(serial: 7, of: zone, now: now)
+        finder.recordSerial(serial: 7, of: zone, now: now)
         #expect(finder.unwatched(now: now + ZoneFinder.serialLifetime).isEmpty)
         #expect(finder.unwatched(now: now + .seconds(60)) == [zone])
-        finder.note(zone, zone: nil, now: now)
+        finder.recordZone(zone, zone: nil, now: now)
         #expect(finder.unwatched(now: now + .seconds(60)).isEmpty)
     }
 }

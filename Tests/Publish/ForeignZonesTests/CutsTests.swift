@@ -9,7 +9,7 @@ import Testing
 @Suite struct CutsTests {
     private static func cuts(_ points: (String, RecordType)...) throws -> Cuts {
         var cuts = Cuts(apex: try Sample.name("example.net."), now: .now)
-        for (owner, type) in points { cuts.note(try Sample.key(owner, type)) }
+        for (owner, type) in points { cuts.recordSet(try Sample.key(owner, type)) }
         return cuts
     }
 
@@ -88,8 +88,8 @@ import Testing
         var cuts = try Self.cuts()
         let hosts = try ["ns.sub.example.net.", "ns.example.net.", "ns.example.org."]
             .map(Sample.name)
-        cuts.note(try Sample.key("sub.example.net.", .ns), hosts: hosts)
-        cuts.note(try Sample.key("example.net.", .ns), hosts: hosts)
+        cuts.recordSet(try Sample.key("sub.example.net.", .ns), hosts: hosts)
+        cuts.recordSet(try Sample.key("example.net.", .ns), hosts: hosts)
         let keys = try [
             Sample.key("ns.sub.example.net.", .a), Sample.key("ns.sub.example.net.", .aaaa),
             Sample.key("ns.sub.example.net.", .txt), Sample.key("a.sub.example.net.", .a),

@@ -10,7 +10,7 @@ import Testing
 
     private static func cuts(_ points: String...) throws -> Cuts {
         var cuts = Cuts(apex: try Sample.name("example.net."), now: .now)
-        for point in points { cuts.note(try Sample.key(point, .ns)) }
+        for point in points { cuts.recordSet(try Sample.key(point, .ns)) }
         return cuts
     }
 
@@ -56,7 +56,7 @@ import Testing
 
     @Test func aMarkIsNotRedirected() throws {
         var cuts = try Self.cuts()
-        cuts.note(try Sample.key(owner, .dname))
+        cuts.recordSet(try Sample.key(owner, .dname))
         let key = try Sample.key(owner, .a)
         let text = try #require(Obstacles(cuts: cuts, registry: [:]).objection(to: key))
         #expect(text.contains("the mark of \(key)"))

@@ -21,7 +21,7 @@ import Testing
         ] as [(Int, UInt32, Bool)])
     func eachWriteExplainsOneStep(writes: Int, serial: UInt32, isForeign: Bool) {
         var watch = known
-        for _ in 0..<writes { watch.noteWrite(to: zone) }
+        for _ in 0..<writes { watch.recordWrite(to: zone) }
         watch.see(serial, of: zone)
         #expect(watch.drain() == (isForeign ? [zone] : []))
         watch.see(serial, of: zone)
@@ -30,7 +30,7 @@ import Testing
 
     @Test(arguments: [7, 8] as [UInt32]) func aWriteHidesNoChangeBeforeIt(old: UInt32) {
         var watch = known
-        watch.noteWrite(to: zone, from: old, to: 500)
+        watch.recordWrite(to: zone, from: old, to: 500)
         watch.see(500, of: zone)
         #expect(watch.drain().isEmpty == (old == 7))
     }

@@ -15,17 +15,18 @@ import Testing
 
     @Test func whatIsThereFirstIsNoChange() throws {
         var changes = ZoneChanges()
-        #expect(changes.note(try Self.zones(["a.": 7])).isEmpty)
-        #expect(changes.note(try Self.zones(["a.": 8])).isEmpty)
+        #expect(changes.recordSerials(try Self.zones(["a.": 7])).isEmpty)
+        #expect(changes.recordSerials(try Self.zones(["a.": 8])).isEmpty)
         #expect(changes.drain().isEmpty)
     }
 
     @Test func eachChangeIsReportedOnce() throws {
         var changes = ZoneChanges()
-        changes.note(try Self.zones(["a.": 7, "b.": 7]))
-        #expect(Self.names(changes.note(try Self.zones(["a.": 7, "c.": 1]))) == ["b.", "c."])
-        #expect(Self.names(changes.note(try Self.zones(["a.": 6, "c.": 1]))) == ["a."])
-        #expect(changes.note(try Self.zones(["a.": 6, "c.": 1])).isEmpty)
+        changes.recordSerials(try Self.zones(["a.": 7, "b.": 7]))
+        #expect(
+            Self.names(changes.recordSerials(try Self.zones(["a.": 7, "c.": 1]))) == ["b.", "c."])
+        #expect(Self.names(changes.recordSerials(try Self.zones(["a.": 6, "c.": 1]))) == ["a."])
+        #expect(changes.recordSerials(try Self.zones(["a.": 6, "c.": 1])).isEmpty)
         #expect(Self.names(changes.drain()) == ["a.", "b.", "c."])
         #expect(changes.drain().isEmpty)
     }
@@ -33,11 +34,11 @@ import Testing
     /// A restored zone may have the serial of our last look, and lack our last change.
     @Test func aZoneThatLostOurLastChangeIsNoticed() throws {
         var changes = ZoneChanges()
-        changes.note(try Self.zones(["a.": 7]))
-        changes.note(try Sample.name("a."), serial: 8)
+        changes.recordSerials(try Self.zones(["a.": 7]))
+        changes.recordSerial(try Sample.name("a."), serial: 8)
         #expect(changes.drain().isEmpty)
-        #expect(Self.names(changes.note(try Self.zones(["a.": 7]))) == ["a."])
-        changes.note(try Sample.name("a."), serial: 5)
+        #expect(Self.names(changes.recordSerials(try Self.zones(["a.": 7]))) == ["a."])
+        changes.recordSerial(try Sample.name("a."), serial: 5)
         #expect(Self.names(changes.drain()) == ["a."])
     }
 

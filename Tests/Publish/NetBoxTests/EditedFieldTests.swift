@@ -73,7 +73,7 @@ import Testing
         try rig.add(101)
         try await rig.server?.command(#"{"do":"forbid","permission":"dcim.add_macaddress"}"#)
         let plan = try await rig.plan()
-        _ = await rig.provider.carryOut(plan.steps) { () throws(ProviderError) in }
+        _ = await rig.provider.write(plan.steps) { () throws(ProviderError) in }
         let vm = try await rig.number(.machine, "web101")
         rig.guests = [:]
         try await rig.run()

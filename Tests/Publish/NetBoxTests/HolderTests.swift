@@ -74,7 +74,7 @@ import Testing
             NetBoxModel.address.path, ["address": .string("\(rig.address(101))/24"), "role": "vip"])
         try rig.add(101)
         let plan = try await rig.plan()
-        let outcome = await rig.provider.carryOut(plan.steps) { () throws(ProviderError) in }
+        let outcome = await rig.provider.write(plan.steps) { () throws(ProviderError) in }
         #expect(outcome.refused.values.contains { $0.contains("role vip there; if it is this") })
         let vip = try await rig.number(.address, "\(rig.address(101))/24")
         try await rig.call(.patch, .address, vip, #"{"role":null}"#)

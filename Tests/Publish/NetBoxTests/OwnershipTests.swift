@@ -62,7 +62,7 @@ import Testing
         let plan = try await rig.plan()
         try await rig.call(
             .post, .interface, nil, "{\"virtual_machine\":\(vm),\"name\":\"eth9\"}")
-        let outcome = await rig.provider.carryOut(plan.steps) { () throws(ProviderError) in }
+        let outcome = await rig.provider.write(plan.steps) { () throws(ProviderError) in }
         #expect(outcome.refused.values.contains { $0.contains("eth9") })
         #expect(try await rig.rows(.machine).count == 1)
     }

@@ -23,7 +23,7 @@ import Testing
 
     private func carryOut(_ rig: Rig) async throws -> (IPAMOutcome, [IPAMStep]) {
         let plan = try await rig.plan()
-        let outcome = await rig.provider.carryOut(plan.steps) { () throws(ProviderError) in }
+        let outcome = await rig.provider.write(plan.steps) { () throws(ProviderError) in }
         return (outcome, plan.steps.map(\.shown))
     }
 

@@ -129,7 +129,7 @@ import Testing
         rig.guests[rig.id(101)] = nil
         let plan = try await rig.plan()
         _ = try await add(.addressJournal, to: vm, rig)
-        let outcome = await rig.provider.carryOut(plan.steps) { () throws(ProviderError) in }
+        let outcome = await rig.provider.write(plan.steps) { () throws(ProviderError) in }
         #expect(outcome.refused.values.contains { $0.contains("journal entry") })
         #expect(try await rig.exists(.address, vm.address))
     }

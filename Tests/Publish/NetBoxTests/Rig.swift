@@ -134,7 +134,7 @@ struct Rig {
         _ purpose: IPAMPlanRequest.Purpose = .bringIntoStep, only: [Int]? = nil
     ) async throws -> [IPAMStep] {
         let plan = try await plan(purpose, only: only)
-        let outcome = await provider.carryOut(plan.steps) { () throws(ProviderError) in }
+        let outcome = await provider.write(plan.steps) { () throws(ProviderError) in }
         if let failure = outcome.failure { throw failure }
         #expect(outcome.refused.isEmpty, "\(outcome.refused)")
         #expect(outcome.done.count == plan.steps.count)

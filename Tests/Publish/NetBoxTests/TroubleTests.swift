@@ -47,12 +47,12 @@ import Testing
         for vmid in 101..<120 { try rig.add(vmid) }
         let plan = try await rig.plan()
         let cluster = plan.steps.filter { $0.shown.guest == nil }
-        _ = await rig.provider.carryOut(cluster) { () throws(ProviderError) in }
+        _ = await rig.provider.write(cluster) { () throws(ProviderError) in }
         let next = try await rig.plan()
         let number = try await rig.number(.cluster, rig.settings.clusterName)
         // Somebody makes a machine of that name meanwhile.
         try await rig.call(.post, .machine, nil, "{\"name\":\"WEB110\",\"cluster\":\(number)}")
-        let outcome = await rig.provider.carryOut(next.steps) { () throws(ProviderError) in }
+        let outcome = await rig.provider.write(next.steps) { () throws(ProviderError) in }
         #expect(outcome.failure == nil)
         #expect(Set(outcome.refused.keys.compactMap { next.steps[$0].shown.guest?.vmid }) == [110])
         #expect(try await rig.rows(.machine).count == 19)
@@ -68,7 +68,7 @@ import Testing
         rig.guests = [:]
         let plan = try await rig.plan()
         try await rig.call(.delete, .machine, number)
-        let outcome = await rig.provider.carryOut(plan.steps) { () throws(ProviderError) in }
+        let outcome = await rig.provider.write(plan.steps) { () throws(ProviderError) in }
         #expect(outcome.failure == nil && outcome.refused.isEmpty)
         #expect(try await rig.rows(.machine).isEmpty)
         #expect(try await rig.isInStep())
@@ -83,7 +83,7 @@ import Testing
         for id in rig.guests.keys { rig.guests[id]?.virtualCPUs = 7 }
         let plan = try await rig.plan()
         try await rig.call(.delete, .machine, try await rig.number(.machine, "web102"))
-        let outcome = await rig.provider.carryOut(plan.steps) { () throws(ProviderError) in }
+        let outcome = await rig.provider.write(plan.steps) { () throws(ProviderError) in }
         #expect(outcome.failure == nil && outcome.done.count == 2)
         #expect(outcome.refused.keys.map { plan.steps[$0].shown.guest } == [rig.id(102)])
         try await rig.run()
@@ -144,10 +144,10 @@ import Testing
         for vmid in 101..<111 { try rig.add(vmid) }
         let plan = try await rig.plan()
         let cluster = plan.steps.filter { $0.shown.guest == nil }
-        _ = await rig.provider.carryOut(cluster) { () throws(ProviderError) in }
+        _ = await rig.provider.write(cluster) { () throws(ProviderError) in }
         let next = try await rig.plan()
         try await refuse(rig, 413)
-        let outcome = await rig.provider.carryOut(next.steps) { () throws(ProviderError) in }
+        let outcome = await rig.provider.write(next.steps) { () throws(ProviderError) in }
         #expect(outcome.failure == nil && outcome.refused.isEmpty)
         #expect(try await rig.isInStep())
     }

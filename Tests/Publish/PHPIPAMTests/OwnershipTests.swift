@@ -143,7 +143,7 @@ import Testing
         let plan = try await rig.plan()
         try await rig.edit(101, ["tag": .integer(4)])
         try await rig.edit(102, ["custom_pipam": .string("")])
-        let outcome = await rig.provider.carryOut(plan.steps) { () throws(ProviderError) in }
+        let outcome = await rig.provider.write(plan.steps) { () throws(ProviderError) in }
         #expect(outcome.done.isEmpty && outcome.refused.isEmpty && outcome.failure == nil)
         #expect(try await rig.row(101)?["tag"]?.integer == 4)
         #expect(try await rig.row(102) != nil)

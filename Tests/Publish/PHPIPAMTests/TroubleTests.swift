@@ -121,7 +121,7 @@ import Testing
         try await rig.server?.command(
             "{\"do\":\"stick\",\"ip\":\"\(rig.address(101))\",\"status\":\(status)}")
         let plan = try await rig.plan(.clean)
-        let outcome = await rig.provider.carryOut(plan.steps) { () throws(ProviderError) in }
+        let outcome = await rig.provider.write(plan.steps) { () throws(ProviderError) in }
         #expect(outcome.done.count == 2)
         #expect(outcome.failure != nil || outcome.refused.count == 1)
     }

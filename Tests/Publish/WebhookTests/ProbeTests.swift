@@ -68,7 +68,7 @@ import Testing
         var settings = await rig.provider.settings
         settings.probePatience = .zero
         let provider = try WebhookProvider(settings, store: rig.marks) { rig.clock.seconds }
-        await provider.noteListing(failure: ProviderError("the token has expired"))
+        await provider.recordListing(failure: ProviderError("the token has expired"))
         await #expect(throws: ProviderError.self) { try await provider.survey([RecordSetKey]()) }
         try await rig.server.command("{\"set\": {\"expired\": false}}")
         rig.clock.advance(86_400)

@@ -143,11 +143,11 @@ struct LeaderTasks: Sendable {
             members: members, step: step, lagging: lagging(status).filter { silent[$0.key] == nil })
         stateStore.failures.set(open.problems, of: .changingMembers)
         guard let step else { return seats.allSatisfy { $0.isVoter && $0.isReady } }
-        await carryOut(step, among: members)
+        await perform(step, among: members)
         return false
     }
 
-    private func carryOut(_ step: MembershipPlan.Step, among members: [NodeID: Member]) async {
+    private func perform(_ step: MembershipPlan.Step, among members: [NodeID: Member]) async {
         switch step {
         case .remove(let number): await change(number, { .remove($0) }, "a member goes")
         case .promote(let number):

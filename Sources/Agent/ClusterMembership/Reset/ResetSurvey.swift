@@ -69,7 +69,8 @@ extension ResetSurvey {
             try? RemovalRecord.read(for: $0.replica.number, in: files.data)
         }
         let roster = identity == nil ? MemberRoster() : Self.roster(files)
-        let nodes = nodesToAsk(roster.members + Self.teller(of: removal), files, configuration)
+        let nodes = nodesToAsk(
+            roster.members + Self.memberThatReported(of: removal), files, configuration)
         let probe = identity.flatMap { MemberProbe($0, configuration, nowSeconds: nowSeconds) }
         let reports = await probe?.ask(nodes, as: name) ?? [:]
         (canAsk, damage) = (probe != nil, files.damage)
@@ -94,7 +95,7 @@ extension ResetSurvey {
     }
 
     /// The member that has shut this host out, which its own files may not have otherwise.
-    private static func teller(of removal: RemovalRecord?) -> [MemberRoster.Entry] {
+    private static func memberThatReported(of removal: RemovalRecord?) -> [MemberRoster.Entry] {
         guard let name = removal?.toldBy, let contact = removal?.teller,
             let node = MemberURI(contact.identity)?.node
         else { return [] }

@@ -114,7 +114,7 @@ extension ClusterRuntime {
                     octets = try await network.request(
                         address: address, identity: peer.identity, candidate, within: .seconds(5))
                 } catch {
-                    note(error)
+                    recordPeerError(error)
                     continue
                 }
                 guard let reply = PeerJSON.decode(JoinReply.self, octets) else { continue }
@@ -127,7 +127,7 @@ extension ClusterRuntime {
 
     /// Records and logs that a member refused this node's connection. Other errors are ignored: an
     /// unreachable member says nothing about this node.
-    private func note(_ error: PeerError) {
+    private func recordPeerError(_ error: PeerError) {
         guard case .refused = error else { return }
         let isChanged = joinObstacle.withLock { obstacle in
             defer { obstacle = "\(error)" }

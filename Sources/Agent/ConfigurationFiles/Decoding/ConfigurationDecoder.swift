@@ -143,7 +143,7 @@ extension ConfigurationDecoder {
     package mutating func report(
         _ section: ConfigurationSection, _ key: String, line: Int? = nil, _ message: String
     ) {
-        problems.append(note(section, key, line, message))
+        problems.append(problem(section, key, line, message))
     }
 
     /// Reports a missing key, unless it or its section was already reported as misspelt.
@@ -171,11 +171,11 @@ extension ConfigurationDecoder {
     package mutating func warn(
         _ section: ConfigurationSection, _ key: String, line: Int? = nil, _ message: String
     ) {
-        warnings.append(note(section, key, line, message))
+        warnings.append(problem(section, key, line, message))
     }
 
     /// Builds an error or warning that is located at the key, or at the section if `key` is empty.
-    private func note(
+    private func problem(
         _ section: ConfigurationSection, _ key: String, _ line: Int?, _ message: String
     ) -> ConfigurationProblem {
         let path = key.isEmpty ? section.path : section.path + [key]

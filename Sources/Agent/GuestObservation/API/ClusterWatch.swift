@@ -198,14 +198,14 @@ package struct ClusterWatch: Sendable {
             progress.schedule.record(collection)
             let isFull = collection.endsFullCollection
             if depth != .due { progress.reported.reportAnswer() }
-            note(collection, depth)
+            recordPoll(collection, depth)
             notifyOthers(collection, assignment, interval: progress.schedule.listInterval)
             var findings = Findings(collection)
             if assignment.isLeader { findings.sdn = sdn(in: collection) }
             let outcome = try await proposer.propose(findings, assignment: assignment)
             progress.reported.report(collection.problems + outcome.problems, isFull: isFull)
             progress.waiters.record(collection, changed: outcome.changed)
-            let touched = note(outcome)
+            let touched = logCommitted(outcome)
             parts.set([], of: .guestReports)
             if !touched.isEmpty {
                 await progress.findings.report(on: stateStore, checking: touched)
@@ -246,7 +246,7 @@ package struct ClusterWatch: Sendable {
     }
 
     /// Records a successful poll and its problems in the agent's status.
-    private func note(_ collection: Collection, _ depth: CollectionDepth) {
+    private func recordPoll(_ collection: Collection, _ depth: CollectionDepth) {
         let problems = collection.problems
         parts.updateSource { source in
             // Only a full collection shows that a problem is over.
@@ -274,7 +274,7 @@ package struct ClusterWatch: Sendable {
     }
 
     /// Logs what the cluster has committed, and returns the guests that it is about.
-    private func note(_ changes: GuestProposer.Outcome) -> Set<GuestID> {
+    private func logCommitted(_ changes: GuestProposer.Outcome) -> Set<GuestID> {
         parts.updateSource { source in
             source.problems = Set(source.problems).union(changes.problems).sorted()
         }

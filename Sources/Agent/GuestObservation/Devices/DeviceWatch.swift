@@ -203,7 +203,7 @@ package actor DeviceWatch {
         }
         let report = DeviceReport(
             resolved(findings, limit: .max).map(\.device), in: pool, wasAsked: true, scanned: range)
-        await duplicates.note(scanned: scan.answers, in: pool)
+        await duplicates.recordAnswers(scanned: scan.answers, in: pool)
         do throws(StateStoreError) { _ = try await stateStore.propose(ifNews: report) } catch {
             return .failed(reason: "\(error)")
         }

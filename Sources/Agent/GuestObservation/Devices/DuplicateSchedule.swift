@@ -30,7 +30,7 @@ struct DuplicateSchedule: Sendable {
     }
 
     /// Resets the backoff for an address if a MAC address that missed its last check is seen again.
-    mutating func note(_ mac: MACAddress, heardAt address: ScopedAddress) {
+    mutating func resetBackoff(_ mac: MACAddress, heardAt address: ScopedAddress) {
         guard let last = rounds[address], !last.present.contains(mac),
             last.parties.contains(where: { $0.mac == mac })
         else { return }
@@ -66,7 +66,7 @@ struct DuplicateSchedule: Sendable {
 
     /// Records who answered an ARP check, and lengthens the backoff if nothing changed and no
     /// conflict is confirmed.
-    mutating func note(
+    mutating func recordOutcome(
         _ answers: Set<Device.Key>, about suspect: SuspectedDuplicate, atSeconds now: UInt64
     ) {
         let present = suspect.present(answers).map(\.mac)

@@ -59,13 +59,13 @@ actor DuplicateWatch {
             schedule.update(changed.1)
         }
         for (address, macs) in heard {
-            for mac in macs { schedule.note(mac, heardAt: address) }
+            for mac in macs { schedule.resetBackoff(mac, heardAt: address) }
         }
         if !schedule.due(atSeconds: WallClock.nowSeconds()).isEmpty { signal.send() }
     }
 
     /// Notes the answers to a step of a scan, before they are reported.
-    func note(scanned answers: [BridgeSighting], in pool: ClaimPool) {
+    func recordAnswers(scanned answers: [BridgeSighting], in pool: ClaimPool) {
         let shared = Dictionary(grouping: answers, by: \.address).filter { $0.value.count > 1 }
         let earlier = scan.shared.filter { pool.subnet.contains($0) }
         scan = (earlier.union(shared.keys), .now + Self.stepTimeout)
@@ -97,7 +97,9 @@ actor DuplicateWatch {
             }
             if let answers { await report(answers, about: group) }
             let now = WallClock.nowSeconds()
-            for suspect in group { schedule.note(answers ?? [], about: suspect, atSeconds: now) }
+            for suspect in group {
+                schedule.recordOutcome(answers ?? [], about: suspect, atSeconds: now)
+            }
         }
         await turn(heard: [:])
     }

@@ -67,7 +67,8 @@ struct SightingSchedule: Sendable {
     /// Records an inquiry that is over.
     ///
     /// - Parameter isReported: The cluster has its outcome.
-    mutating func note(_ inquiry: SightingInquiry, isReported: Bool, atSeconds now: UInt64) {
+    mutating func recordOutcome(_ inquiry: SightingInquiry, isReported: Bool, atSeconds now: UInt64)
+    {
         for key in inquiry.doubted.map(Key.init) {
             guard var entry = entries[key] else { continue }
             let repeated = now + UInt64(entry.pause.next().components.seconds)

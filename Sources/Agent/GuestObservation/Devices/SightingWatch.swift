@@ -38,7 +38,8 @@ actor SightingWatch {
             }
             await askOnPort(&inquiry)
             let isReported = await report(inquiry)
-            schedule.note(inquiry, isReported: isReported, atSeconds: WallClock.nowSeconds())
+            schedule.recordOutcome(
+                inquiry, isReported: isReported, atSeconds: WallClock.nowSeconds())
         }
     }
 

@@ -134,7 +134,7 @@ package final class HostView: Sendable {
                 }
                 if let vmid = picture.apply(frame) {
                     changed.insert(vmid)
-                    noteSight(of: vmid)
+                    updateSeenContainers(of: vmid)
                 }
                 return
             }
@@ -150,11 +150,11 @@ package final class HostView: Sendable {
             changesPlaces = true
             picture = new
             seenContainers = []
-            for vmid in new.guests.keys { noteSight(of: vmid) }
+            for vmid in new.guests.keys { updateSeenContainers(of: vmid) }
         }
 
         /// Adds the guest to `seenContainers` or removes it, according to its latest report.
-        private mutating func noteSight(of vmid: UInt32) {
+        private mutating func updateSeenContainers(of vmid: UInt32) {
             if picture.guests[vmid]?.isSeenInside ?? false {
                 seenContainers.insert(vmid)
             } else {

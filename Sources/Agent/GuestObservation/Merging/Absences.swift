@@ -43,7 +43,7 @@ struct Absences<Part: Hashable & Sendable> {
     }
 
     /// Extends the other guests' grace periods in a common outage if a part of this guest is back.
-    mutating func noteReturn(
+    mutating func extendGracePeriods(
         of vmid: UInt32, unless isMissing: (Part) -> Bool, at now: ContinuousClock.Instant
     ) {
         guard let times = crowdTimes, now < times.changed + length,

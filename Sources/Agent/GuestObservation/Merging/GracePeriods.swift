@@ -72,16 +72,16 @@ struct GracePeriods {
     }
 
     /// Starts the grace periods of the missing address families, and ends those of the others.
-    mutating func note(
+    mutating func updateFamilies(
         missing: Set<AddressFacts.Family>, of vmid: UInt32, at now: ContinuousClock.Instant
     ) {
-        addresses.noteReturn(of: vmid, unless: missing.contains, at: now)
+        addresses.extendGracePeriods(of: vmid, unless: missing.contains, at: now)
         addresses.end(of: vmid, unless: missing.contains)
         for family in missing { _ = addresses.keep(family, of: vmid, at: now) }
     }
 
     /// Schedules a re-evaluation of the VM for the end of its boot period.
-    mutating func note(
+    mutating func scheduleEndOfBoot(
         bootSince start: ContinuousClock.Instant?, of vmid: UInt32, at now: ContinuousClock.Instant
     ) {
         let end = start.map { $0 + .seconds(AddressFacts.Boot.lengthSeconds) }

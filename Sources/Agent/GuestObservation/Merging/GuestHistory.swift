@@ -93,7 +93,7 @@ struct GuestHistory {
     }
 
     /// Records the boot time of a VM that has just started, and clears it when the VM stops.
-    mutating func noteBoot(
+    mutating func updateBootTime(
         of guest: Guest, after known: Guest?, on node: String, at now: ContinuousClock.Instant
     ) {
         if guest.runState == .stopped { bootedAt = nil }

@@ -163,7 +163,7 @@ package struct GuestMerge: Sendable {
         // Assume that the guest agent answered just now: traffic captured before pipam's agent
         // started may be older than its last answer.
         if before?.hasBeenObserved ?? false { history.seenAt = history.seenAt ?? now }
-        history.noteBoot(of: report.guest, after: before, on: builder.node, at: now)
+        history.updateBootTime(of: report.guest, after: before, on: builder.node, at: now)
         histories[vmid] = history
         return facts(of: report, known: before, history, at: moment)
     }
@@ -207,10 +207,11 @@ package struct GuestMerge: Sendable {
         _ choice: AddressChoice, of vmid: UInt32, at now: ContinuousClock.Instant
     ) {
         guard let history = histories[vmid] else { return }
-        gracePeriods?.note(missing: choice.missing, of: vmid, at: now)
+        gracePeriods?.updateFamilies(missing: choice.missing, of: vmid, at: now)
         let guest = choice.report.guest
         let awaitsBoot = guest.isBooting || keepsHeard && !guest.hasBeenObserved
-        gracePeriods?.note(bootSince: awaitsBoot ? history.bootedAt : nil, of: vmid, at: now)
+        gracePeriods?.scheduleEndOfBoot(
+            bootSince: awaitsBoot ? history.bootedAt : nil, of: vmid, at: now)
         orders[vmid] = choice.orders.count == 0 || history.host == nil ? nil : choice.orders
         let isNeeded =
             history.host != nil || history.ranBeforeBackup || gracePeriods?.runs(for: vmid) ?? false

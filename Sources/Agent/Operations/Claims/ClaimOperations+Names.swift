@@ -33,7 +33,7 @@ extension ClaimOperations {
 
     /// Adds a warning to the answer if a running guest has the requested name, since using the
     /// granted address would renumber that guest.
-    func tellingOfNamesake(_ granted: AddressAnswer, to request: ClaimRequest) async
+    func addingDuplicateNameWarning(_ granted: AddressAnswer, to request: ClaimRequest) async
         -> AddressAnswer
     {
         var answer = granted

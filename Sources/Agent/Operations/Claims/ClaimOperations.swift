@@ -47,7 +47,7 @@ struct ClaimOperations: Sendable {
         if guest != nil || request.dryRun == true { try await store.catchUp() }
         if request.key.isEmpty, request.id == nil { try await requireUnusedName(claim) }
         claim = try await admitted(claim)
-        return await tellingOfNamesake(
+        return await addingDuplicateNameWarning(
             try await grant(claim, isDryRun: request.dryRun == true), to: claim)
     }
 

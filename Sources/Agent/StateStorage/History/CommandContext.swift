@@ -60,13 +60,13 @@ struct CommandContext: Sendable {
             zones = state.zones.zones
         case .reportGuests(let reports):
             // A report about a new guest with the same VMID ends the former one.
-            note(
+            capture(
                 reports.compactMap { state.guest(numbered: $0.guest.id.vmid)?.guest.id }, in: state)
-        case .edit(.guest(let edit)): note([edit.guest], in: state)
-        case .reportGone(let ids), .edit(.forget(let ids)): note(ids, in: state)
+        case .edit(.guest(let edit)): capture([edit.guest], in: state)
+        case .reportGone(let ids), .edit(.forget(let ids)): capture(ids, in: state)
         case .keyed(.update(let update)): covered = update.coveredSets(in: state)
-        case .hideGuest(let hiding): note([hiding.guest], in: state)
-        case .advance: note(state.guestsDue(bySeconds: command.timeSeconds), in: state)
+        case .hideGuest(let hiding): capture([hiding.guest], in: state)
+        case .advance: capture(state.guestsDue(bySeconds: command.timeSeconds), in: state)
         case .signZone(let order): keys = state.zones.signed[order.apex]?.keys ?? []
         case .unsignZone(let apex, _): keys = state.zones.signed[apex]?.keys ?? []
         case .claim(let request), .allocate(.keep(_, _, let request)):
@@ -88,7 +88,7 @@ struct CommandContext: Sendable {
     }
 
     /// Captures the current data and DNS names of these guests.
-    private mutating func note(_ ids: [GuestID], in state: ReplicatedState) {
+    private mutating func capture(_ ids: [GuestID], in state: ReplicatedState) {
         for id in ids {
             guard let entry = state.guests[id] else { continue }
             guests[id] = Past(entry)

@@ -182,7 +182,7 @@ extension HistoryLog {
     /// Repeats what has failed, so that the problem ends although nothing changes.
     private func retry(_ failure: inout Failure) {
         if let missing = failure.missing { return append([], of: missing.until, &failure) }
-        tell(store([], 0, settled: failure.unsettled), &failure)
+        logFailure(store([], 0, settled: failure.unsettled), &failure)
     }
 
     private func write(_ work: [Work], _ failure: inout Failure) {
@@ -227,12 +227,12 @@ extension HistoryLog {
         unsettled.withLock { $0 = nil }
         failure.unsettled = index
         if failure.missing != nil { append([], of: index, &failure) }
-        tell(store([], 0, settled: index), &failure)
+        logFailure(store([], 0, settled: index), &failure)
     }
 
     private func append(_ lines: [UInt8], of index: UInt64, _ failure: inout Failure) {
         let gap = failure.missing.map { HistoryLine.octets(HistoryLine.Missing(gap: $0)) } ?? []
-        tell(store(gap + lines, index, settled: nil), &failure)
+        logFailure(store(gap + lines, index, settled: nil), &failure)
         failure.missing =
             failure.problem == nil
             ? nil
@@ -240,7 +240,7 @@ extension HistoryLog {
     }
 
     /// Logs when writing begins to fail, and when it works again.
-    private func tell(_ problem: String?, _ failure: inout Failure) {
+    private func logFailure(_ problem: String?, _ failure: inout Failure) {
         guard problem != failure.problem else { return }
         failure.problem = problem
         lastProblem.withLock { $0 = problem }

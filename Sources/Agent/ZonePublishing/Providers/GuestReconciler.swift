@@ -131,7 +131,7 @@ extension GuestReconciler {
         zone.objects = objects
         zone.objects?.checked = planRequest.only
         if request.mayWrite, work.isApproved || request.needsNoApproval {
-            report.failure = await carryOut(steps, planRequest, request, work, &zone)
+            report.failure = await write(steps, planRequest, request, work, &zone)
         } else {
             zone.objects?.conflicts += objects.steps.compactMap { step in
                 refusals[step].map { Self.conflict(step, $0) }
@@ -231,12 +231,12 @@ extension GuestReconciler {
 
     /// Applies the steps at the IPAM server, and records which guests are now in sync. Returns the
     /// error that ended it early; `nil` if there was none.
-    private func carryOut(
+    private func write(
         _ steps: [IPAMPlan<P.Work>.Step], _ planRequest: IPAMPlanRequest,
         _ request: PublishingRequest,
         _ work: Work, _ zone: inout PublishingReport.ZoneReport
     ) async -> ProviderError? {
-        let outcome = await provider.carryOut(steps) { [stateStore] () throws(ProviderError) in
+        let outcome = await provider.write(steps) { [stateStore] () throws(ProviderError) in
             try await stateStore.checkMayWrite(for: request, under: work.term)
         }
         zone.written = outcome.done.count

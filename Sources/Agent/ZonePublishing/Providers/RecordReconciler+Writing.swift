@@ -8,7 +8,7 @@ import Zones
 
 extension RecordReconciler {
     /// Carries out a plan in portions.
-    func carryOut(
+    func writeInPortions(
         _ plan: RecordPlan, _ request: PublishingRequest, _ work: Work,
         _ report: inout PublishingReport.ZoneReport
     ) async throws(ProviderError) {

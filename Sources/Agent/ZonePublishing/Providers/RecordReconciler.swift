@@ -83,11 +83,11 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
     /// Whether the surveys have shown that somebody else changed a zone of ours since everything
     /// was last compared.
     package func hasForeignChanges() async -> Bool {
-        await noteForeignChanges()
+        await checkForForeignChanges()
         return foreignChanges > 0
     }
 
-    private func noteForeignChanges() async {
+    private func checkForForeignChanges() async {
         guard let observer = provider as? any ForeignChangeObserver else { return }
         let zones = await observer.drainForeignChanges().map(\.description)
         guard !zones.isEmpty else { return }
@@ -119,7 +119,7 @@ extension RecordReconciler {
         await (provider as? any ZoneProposing)?.propose(within: work.listBounds)
         let survey = try await provider.survey(work.keys)
         // Changes that only a later survey shows may have come after their zone was read.
-        if request.comparesAll { await noteForeignChanges() }
+        if request.comparesAll { await checkForForeignChanges() }
         let foreignChangesBefore = foreignChanges
         report.server = survey.server
         report.proposedZones = survey.proposedZones
@@ -376,7 +376,7 @@ extension RecordReconciler {
             if !settled.isEmpty { try await finish(&report) }
             try await record(settled, counted: 0, zone, work)
         }
-        try await carryOut(plan, request, work, &report)
+        try await writeInPortions(plan, request, work, &report)
         try await settleMarks(in: zone, request, work)
     }
 }

@@ -111,7 +111,7 @@ package struct SigningService: Service {
         let plan = KeySchedule.plan(
             view.policy, view.keys, facts: view.isServed ? signer.facts : nil,
             atSeconds: now)
-        if try await carryOut(plan, apex, view, under: term, atSeconds: now) { return nil }
+        if try await commitDueSteps(plan, apex, view, under: term, atSeconds: now) { return nil }
         let found = await stateStore.read { state in
             let zones = state.zones
             return signer.publication(of: apex, in: zones, atSeconds: now)
@@ -188,7 +188,7 @@ package struct SigningService: Service {
     }
 
     /// Commits the key rollover steps that are due. Returns `false` if there are none.
-    private func carryOut(
+    private func commitDueSteps(
         _ plan: KeyPlan, _ apex: DomainName, _ view: SigningView, under term: UInt64,
         atSeconds seconds: UInt64
     ) async throws -> Bool {

@@ -48,7 +48,7 @@ final class HostLoop {
 
     /// Runs until `stop`.
     func run() throws(ConsensusError) {
-        try carryOut(isDue: false)
+        try processReady(isDue: false)
         outlet.markRestored()
         // A sole voter need not wait for a leader.
         if try replica.status().configuration.voters == [settings.replica.id] {
@@ -59,7 +59,7 @@ final class HostLoop {
             let inputs = mailbox.dequeue(within: wake - .now, defersResponses: isLeadingAtRest)
             for case .stop in inputs {
                 // This snapshot only makes the next start faster, so an error does not matter.
-                for case .wroteSnapshot(let descriptor) in inputs { try? note(descriptor) }
+                for case .wroteSnapshot(let descriptor) in inputs { try? adoptSnapshot(descriptor) }
                 for input in inputs { input.abandon() }
                 reads.failAll(.stopped)
                 return
@@ -67,7 +67,7 @@ final class HostLoop {
             // Ticks that were put off come before the message that resets the election timer.
             let wasDue = wake > nextTick ? try passTime() : false
             try handle(inputs)
-            try carryOut(isDue: try passTime() || wasDue)
+            try processReady(isDue: try passTime() || wasDue)
         }
     }
 
@@ -94,7 +94,7 @@ final class HostLoop {
 
     /// Processes the engine's pending work: stores entries, sends messages, and passes on committed
     /// entries. With `isDue` the status is published even if nothing changed.
-    private func carryOut(isDue: Bool) throws(ConsensusError) {
+    private func processReady(isDue: Bool) throws(ConsensusError) {
         var isDue = isDue
         while let progress = try replica.process(send: outlet.send) {
             if progress.changesLead || progress.changesConfiguration {
@@ -156,7 +156,7 @@ final class HostLoop {
         try propose(proposals)
         if let request { try replica.readIndex(context: request) }
         // Last, after all other inputs have their answer: this throws if the disk is full.
-        for case .wroteSnapshot(let descriptor) in inputs { try note(descriptor) }
+        for case .wroteSnapshot(let descriptor) in inputs { try adoptSnapshot(descriptor) }
     }
 
     /// Handles one input. Proposals and reads are only collected, since they are handled together.
@@ -196,7 +196,7 @@ final class HostLoop {
     }
 
     /// Records a newly written snapshot and compacts the log, unless the file has been removed.
-    private func note(_ snapshot: SnapshotDescriptor) throws(ConsensusError) {
+    private func adoptSnapshot(_ snapshot: SnapshotDescriptor) throws(ConsensusError) {
         guard hasFile(snapshot) else { return }
         try replica.compact(
             snapshot, keepingEntries: settings.keptEntries, keepingOctets: settings.keptOctets)

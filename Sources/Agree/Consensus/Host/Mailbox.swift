@@ -118,7 +118,7 @@ final class Mailbox: Sendable {
     ///
     /// - `defersResponses`: answers to heartbeats do not end the wait.
     func dequeue(within wait: Duration, defersResponses: Bool = false) -> [Input] {
-        reader.note()
+        reader.recordProgress()
         let hasDeferred = state.withLock { state in
             state.defersResponses = defersResponses
             return !state.inputs.isEmpty

@@ -71,7 +71,7 @@ package final class ReplicaHost: Sendable {
         let result: Result<Void, ConsensusError> = await withCheckedContinuation { waiter in
             do throws(ConsensusError) {
                 try OwnThread.start("pipam-replica") {
-                    mailbox.reader.note()
+                    mailbox.reader.recordProgress()
                     waiter.resume(
                         returning: Result { () throws(ConsensusError) in
                             var supervisor = HostSupervisor(

@@ -14,7 +14,7 @@ final class ThreadProgress: Sendable {
     private let state = Mutex(State())
 
     /// Records that the thread is making progress. The watched thread itself must call this.
-    func note() {
+    func recordProgress() {
         state.withLock { state in
             state.last = .now
             if state.directory == nil { state.directory = Self.ownDirectory() }

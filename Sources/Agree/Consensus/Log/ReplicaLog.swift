@@ -59,5 +59,5 @@ package protocol ReplicaLog: AnyObject {
     /// Records a snapshot whose file is complete and on the disk; returns when the record is too. A
     /// snapshot that is ahead of the entries, or of another term than the entry at its index,
     /// replaces all entries. Entries before it may be removed.
-    func noteSnapshot(_ descriptor: SnapshotDescriptor) throws(ConsensusError)
+    func recordSnapshot(_ descriptor: SnapshotDescriptor) throws(ConsensusError)
 }

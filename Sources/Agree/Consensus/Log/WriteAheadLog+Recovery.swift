@@ -20,7 +20,7 @@ extension WriteAheadLog {
             index: position.index, term: position.term, file: file, sizeOctets: sizeOctets,
             sha256: sha256, configuration: ReplicaConfiguration(voters: [identity.replica]))
         try log.snapshots.keep(writer, as: descriptor)
-        try log.noteSnapshot(descriptor)
+        try log.recordSnapshot(descriptor)
         let state = HardState(term: position.term, vote: nil, commit: position.index)
         try log.append([], state: state, mustSync: true)
     }

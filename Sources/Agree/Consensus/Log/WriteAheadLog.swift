@@ -192,9 +192,9 @@ package final class WriteAheadLog: ReplicaLog {
 
     /// Records a snapshot in the log, and keeps one older snapshot with the entries since then.
     /// Nothing is removed before the new one is valid, so a crash in between leaves a usable log.
-    package func noteSnapshot(_ descriptor: SnapshotDescriptor) throws(ConsensusError) {
+    package func recordSnapshot(_ descriptor: SnapshotDescriptor) throws(ConsensusError) {
         let disk = try openDisk()
-        try snapshots.note(descriptor)
+        try snapshots.writeDescriptor(descriptor)
         try disk.log.save(descriptor)
         guard descriptor.index <= committed else {
             installing = descriptor.position

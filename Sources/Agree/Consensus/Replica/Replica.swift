@@ -140,7 +140,7 @@ package final class Replica<Log: ReplicaLog> {
     package func compact(
         _ snapshot: SnapshotDescriptor, keepingEntries: UInt64, keepingOctets: UInt64
     ) throws(ConsensusError) {
-        try log.noteSnapshot(snapshot)
+        try log.recordSnapshot(snapshot)
         wantsSnapshot = false
         try engine.compact(
             snapshot, keepingEntries: keepingEntries, keepingOctets: keepingOctets)
@@ -156,7 +156,7 @@ package final class Replica<Log: ReplicaLog> {
         guard let ready = try engine.ready() else { return nil }
         let messages = ready.messages.filter { !isUseless($0) }
         if ready.sendsFirst, !messages.isEmpty { send(messages) }
-        if let snapshot = ready.snapshot { try log.noteSnapshot(snapshot) }
+        if let snapshot = ready.snapshot { try log.recordSnapshot(snapshot) }
         if !ready.entries.isEmpty || ready.state != nil {
             // A log ignores a snapshot beyond its commit index. If the state that comes with a
             // snapshot were lost, the snapshot would be lost too (etcd issue 10219).
@@ -173,7 +173,7 @@ package final class Replica<Log: ReplicaLog> {
         let now = Lead(role: ready.role, leader: ready.leader, term: ready.term)
         let changesLead = now != lead
         lead = now
-        let changesConfiguration = note(committed) || ready.snapshot != nil
+        let changesConfiguration = trackMembership(committed) || ready.snapshot != nil
         return Progress(
             snapshot: ready.snapshot, committed: committed, reads: ready.reads,
             changesLead: changesLead, changesConfiguration: changesConfiguration)
@@ -187,7 +187,7 @@ package final class Replica<Log: ReplicaLog> {
 
     /// Updates from committed entries whether a membership change may be proposed. Returns whether
     /// they contain such a change.
-    private func note(_ committed: [CommittedEntry]) -> Bool {
+    private func trackMembership(_ committed: [CommittedEntry]) -> Bool {
         var isChanged = false
         for entry in committed {
             if entry.term == lead.term { settledTerm = entry.term }

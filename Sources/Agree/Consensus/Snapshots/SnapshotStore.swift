@@ -80,7 +80,7 @@ package struct SnapshotStore: Sendable {
     }
 
     /// Writes the descriptor of a state that is on the disk; returns when the descriptor is too.
-    package func note(_ descriptor: SnapshotDescriptor) throws(ConsensusError) {
+    package func writeDescriptor(_ descriptor: SnapshotDescriptor) throws(ConsensusError) {
         let octets = descriptor.encoded()
         let temporary = base(descriptor) + ".part"
         let file = try File(temporary, flags: O_WRONLY | O_CREAT | O_TRUNC)

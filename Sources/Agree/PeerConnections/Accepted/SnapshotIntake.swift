@@ -47,7 +47,7 @@ final class SnapshotIntake {
                 loop.execute { bound.value.taken(octets) }
             }
             if let reason {
-                log.note("snapshot not stored: \(reason)", peer: "\(replica)")
+                log.logDetail("snapshot not stored: \(reason)", peer: "\(replica)")
             }
             loop.execute { conclude(reason == nil) }
         }

@@ -186,7 +186,7 @@ final class PeerLink {
 
     private func closed(_ connection: DialledConnection, _ error: PeerError) {
         guard !isStopped else { return }
-        hub.log.note("\(error)", peer: peer.identity)
+        hub.log.logDetail("\(error)", peer: peer.identity)
         if connection === current {
             current = nil
             hub.handler.lost(peer.replica)

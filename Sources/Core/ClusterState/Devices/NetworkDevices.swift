@@ -73,7 +73,7 @@ struct NetworkDevices: Equatable, Sendable {
         let isBulk = !report.wasAsked && count >= macLimit
         guard hasRoom, devices.count + arrived.count <= Self.limit,
             report.wasAsked || admit(count, to: report.pool, isBulk, atSeconds: now)
-        else { return noteFlood(atSeconds: now) }
+        else { return recordFlood(atSeconds: now) }
         for var device in arrived {
             device.firstSeconds = now
             device.lastSeconds = now
@@ -199,7 +199,7 @@ struct NetworkDevices: Equatable, Sendable {
 
     /// Starts or extends a flood. At its start, drops the devices that recently arrived in bulk,
     /// since they were part of it.
-    private mutating func noteFlood(atSeconds now: UInt64) {
+    private mutating func recordFlood(atSeconds now: UInt64) {
         guard let last = floodSeconds, isFlooded(atSeconds: now) else {
             floodSeconds = now
             arrivals = 0

@@ -88,7 +88,7 @@ extension EditPlan {
             followRecord(of: entry, newName: isRenamed ? others.first : nil)
         }
         let wanted = moves.filter { isImport || $0.sighting(in: state) == nil }
-        carryOut(possible(wanted), restamping: !isImport)
+        addMoves(possible(wanted), restamping: !isImport)
         for key in changes.keys.sorted() where !isImport && key.type == .ptr { followPointer(key) }
         for key in changes.keys { records[key] = nil }
     }
@@ -158,7 +158,7 @@ extension EditPlan {
     }
 
     /// Adds the moves to the plan. With `restamping`, the entries hold their addresses as of now.
-    private mutating func carryOut(_ moves: [EntryMove], restamping: Bool) {
+    private mutating func addMoves(_ moves: [EntryMove], restamping: Bool) {
         // A second name moves along, unless the same change says where it leads.
         let named = moves.filter { move in
             state.rules.keepsEntryRecords

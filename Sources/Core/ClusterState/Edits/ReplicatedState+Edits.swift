@@ -25,7 +25,7 @@ extension ReplicatedState {
             return (.refused(error), [])
         }
         if !lastSteps.isEmpty { keepRevision(of: lastSteps, command) }
-        return (.done, carryOut(lastSteps, by: node))
+        return (.done, applySteps(lastSteps, by: node))
     }
 
     /// Whether a guest is missing after a restore, or its host is gone and cannot say what became
@@ -45,7 +45,7 @@ extension ReplicatedState {
     }
 
     /// Applies validated edit steps and updates the zones, bypassing the mass-change brake.
-    mutating func carryOut(_ steps: [EditStep], by node: NodeID?) -> [ZoneChange] {
+    mutating func applySteps(_ steps: [EditStep], by node: NodeID?) -> [ZoneChange] {
         make(steps, by: node)
         let changes = commitZones()
         passBrakeAtProviders(changes)
@@ -85,7 +85,7 @@ extension ReplicatedState {
                 let aliases = Set(entry.assignedAliases(in: self))
                 entry.set(entry.reported, new)
                 for name in aliases.symmetricDifference(entry.assignedAliases(in: self)) {
-                    noteEdit(at: name)
+                    markEdited(at: name)
                 }
                 // Whether its new name is taken remains to be seen.
                 entry.isHostNameTaken = false

@@ -36,7 +36,7 @@ extension ReplicatedState {
     /// revisions beyond the limits.
     mutating func keepRevision(of steps: [EditStep], _ command: Command) {
         if case .reverseZone(let reversal) = command.body { followReversal(of: reversal.apex) }
-        if endsUndo(command) { noteLaterRequest(of: command.author) }
+        if endsUndo(command) { recordLaterRequest(of: command.author) }
         let isFinal = rules.unifiesEdits && isFinal(command.body, steps)
         let steps = steps.filter { step in
             guard case .zone(let apex) = step else { return !step.changesNothing }
@@ -85,7 +85,7 @@ extension ReplicatedState {
     }
 
     /// Notes on a person's latest revision that they have since made a request that has no undo.
-    mutating func noteLaterRequest(of author: CommandAuthor?) {
+    mutating func recordLaterRequest(of author: CommandAuthor?) {
         guard rules.notesLaterChanges, let author,
             let place = revisions.lastIndex(where: { $0.person == author.person })
         else { return }
@@ -138,7 +138,7 @@ extension ReplicatedState {
         guard !revision.isUndone else { return (.done, []) }
         let result: CommandResult =
             switch try UndoPlan(revision, in: self) {
-            case .steps(let undo): (.done, carryOut(undo.steps, by: node))
+            case .steps(let undo): (.done, applySteps(undo.steps, by: node))
             case .network(let change): undo(revision, by: change)
             case .withdrawal(let change): withdrawWaiting(by: change)
             case .zone(let plan): apply(plan, takesNames: false, by: node)

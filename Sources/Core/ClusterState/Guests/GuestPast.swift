@@ -70,7 +70,7 @@ struct GuestPast: Hashable, Sendable {
 
 extension GuestPast {
     /// Records how a guest has changed.
-    mutating func note(_ guest: Guest, after former: Guest, atSeconds now: UInt64) {
+    mutating func recordChange(_ guest: Guest, after former: Guest, atSeconds now: UInt64) {
         if guest.runState == .running {
             returnsBySeconds = nil
         } else if former.runState == .running {
@@ -84,7 +84,7 @@ extension GuestPast {
     }
 
     /// Records the time if the guest has started, or has been renumbered after its start is over.
-    mutating func noteStart(of guest: Guest, after former: Guest, atSeconds now: UInt64) {
+    mutating func recordStart(of guest: Guest, after former: Guest, atSeconds now: UInt64) {
         guard guest.runState == .running else { return }
         guard former.runState == .running else { return startedSeconds = now }
         let isStarting = now <= (startedSeconds ?? 0).adding(DoubtedSighting.startSeconds)
@@ -107,7 +107,7 @@ extension GuestPast {
     }
 
     /// Records which addresses the guest lost, and which it has again.
-    mutating func noteAddresses(
+    mutating func recordAddresses(
         _ present: Set<ScopedAddress>, after former: Set<ScopedAddress>, untilSeconds: UInt64
     ) {
         if !missing.isEmpty { missing = missing.filter { !present.contains($0.key) } }
@@ -137,7 +137,7 @@ extension GuestPast {
     }
 
     /// Marks an address as floating, since it came from another guest that is still running.
-    mutating func noteMove(of address: ScopedAddress, atSeconds now: UInt64) {
+    mutating func markFloating(of address: ScopedAddress, atSeconds now: UInt64) {
         moved[address] = now.adding(Self.moveSeconds)
         guard moved.count > Self.countLimit else { return }
         let first = moved.min { ($0.value, $0.key) < ($1.value, $1.key) }

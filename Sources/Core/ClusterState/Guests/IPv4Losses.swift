@@ -22,7 +22,7 @@ struct IPv4Losses: Hashable, Sendable {
     var isIntended = false
 
     /// Records how a guest has changed.
-    mutating func note(_ guest: Guest, after former: Guest, atSeconds now: UInt64) {
+    mutating func recordChange(_ guest: Guest, after former: Guest, atSeconds now: UInt64) {
         guard guest.interfaces != former.interfaces else { return }
         let before = former.nicsByIPv4Address
         let after = guest.nicsByIPv4Address

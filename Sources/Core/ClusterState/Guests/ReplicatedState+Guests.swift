@@ -76,7 +76,8 @@ extension ReplicatedState {
         let used = awaitsAddresses ? entry.usedAddresses : []
         let reported = entry.reported.updated(by: report, under: rules)
         if rules.remembersLostIPv4 {
-            entry.past.ipv4Losses.note(reported, after: entry.reported, atSeconds: clockSeconds)
+            entry.past.ipv4Losses.recordChange(
+                reported, after: entry.reported, atSeconds: clockSeconds)
         }
         entry.set(reported, overrides)
         entry.goneAtSeconds = nil
@@ -86,28 +87,28 @@ extension ReplicatedState {
         }
         guard rules.remembersGuests else { return derive(entry, atSeconds: clockSeconds) }
         if rules.keepsSightings {
-            entry.past.noteStart(of: entry.guest, after: former, atSeconds: clockSeconds)
+            entry.past.recordStart(of: entry.guest, after: former, atSeconds: clockSeconds)
             keepSightings(ofNICsIn: former, thatLeave: entry.guest)
         }
-        entry.past.note(entry.guest, after: former, atSeconds: clockSeconds)
+        entry.past.recordChange(entry.guest, after: former, atSeconds: clockSeconds)
         if awaitsAddresses {
-            entry.past.noteAddresses(
+            entry.past.recordAddresses(
                 entry.usedAddresses, after: used,
                 untilSeconds: clockSeconds.adding(settings.graceSeconds))
         }
         if former.hasBeenObserved {
-            noteArrivals(at: &entry)
-            noteSharedArrivals(at: &entry)
+            recordArrivals(at: &entry)
+            recordSharedArrivals(at: &entry)
         }
         derive(entry, atSeconds: clockSeconds)
         if rules.keepsSightings {
             recordFurtherAddresses(of: entry.guest, after: former)
             reviewSightings(of: entry.guest)
         }
-        if rules.detectsTakeovers { noteTakeovers(around: id) }
+        if rules.detectsTakeovers { recordTakeovers(around: id) }
         guard case .observed = report.addresses else { return }
-        noteDepartures(from: id)
-        noteSharedDepartures(from: id)
+        recordDepartures(from: id)
+        recordSharedDepartures(from: id)
     }
 
     private var awaitsAddresses: Bool { rules.awaitsAddresses && !settings.ipamServers.isEmpty }
@@ -167,7 +168,7 @@ extension ReplicatedState {
             zones.restoreClaims(claims, of: id)
         } else {
             let isMoved = former?.tags != entry.guest.tags || former?.pool != entry.guest.pool
-            noteEndings(of: entry, after: former, in: claims)
+            reportEndingsToBrake(of: entry, after: former, in: claims)
             setClaims(claims, of: id, isMoved: isMoved)
             takeOver(by: entry.guest)
             orphanedAliases.forget(takenBy: entry)
@@ -176,7 +177,7 @@ extension ReplicatedState {
     }
 
     /// Tells the brake which addresses of a guest may have ended or returned.
-    private mutating func noteEndings(
+    private mutating func reportEndingsToBrake(
         of entry: GuestEntry, after former: Guest?, in claims: [StampedClaim]
     ) {
         guard rules.endsAddresses, let former else { return }
@@ -185,10 +186,12 @@ extension ReplicatedState {
             nic.addressesBeforeMove.filter { !nic.has($0) }
         }
         if rules.checksIPv6 { lost += entry.guest.lapsedIPv6(since: former) }
-        if !lost.isEmpty { zones.noteLosses(Set(lost.map(naming.selection.published)), in: claims) }
+        if !lost.isEmpty {
+            zones.recordLosses(Set(lost.map(naming.selection.published)), in: claims)
+        }
         let ended = former.endedAddresses.union(entry.guest.endedAddresses)
         guard !ended.isEmpty else { return }
-        zones.noteEndings(
+        zones.recordEndings(
             Set(ended.map(naming.selection.published)),
             keeping: Set(entry.publishedAddresses(under: naming).map(\.address)), in: claims,
             of: entry.guest.id)
@@ -210,7 +213,7 @@ extension ReplicatedState {
 
     /// Records that the operator changed an address record, CNAME record or alias at a name that a
     /// guest claims. `settleCededNames` processes these names.
-    mutating func noteEdit(at name: DomainName) {
+    mutating func markEdited(at name: DomainName) {
         guard rules.storesCededNames, !zones.guests(claiming: name).isEmpty else { return }
         editedGuestNames.insert(name)
     }

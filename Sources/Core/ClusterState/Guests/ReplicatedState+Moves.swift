@@ -9,7 +9,7 @@ import Zones
 extension ReplicatedState {
     /// Records the single IPv6 addresses (/128) that a guest got from another one, which runs on
     /// without them. Called before the guest's claims are derived.
-    func noteArrivals(at entry: inout GuestEntry) {
+    func recordArrivals(at entry: inout GuestEntry) {
         guard entry.guest.runState == .running else { return }
         for address in entry.singleAddresses(under: settings.naming)
         where entry.addressStamps[address] == nil {
@@ -19,7 +19,7 @@ extension ReplicatedState {
                 return past.moved[address] != nil
                     || entry.past.isSteady(but: address) && hasLost(other, address)
             }
-            if hasMoved { entry.past.noteMove(of: address, atSeconds: clockSeconds) }
+            if hasMoved { entry.past.markFloating(of: address, atSeconds: clockSeconds) }
         }
     }
 
@@ -32,7 +32,7 @@ extension ReplicatedState {
 
     /// Records as moved the IPv6 addresses that this guest lost after they had already appeared on
     /// another guest.
-    mutating func noteDepartures(from id: GuestID) {
+    mutating func recordDepartures(from id: GuestID) {
         guard let addresses = guests[id]?.past.addresses.keys.sorted() else { return }
         for address in addresses where address.address.isIPv6 && hasLost(id, address) {
             for other in zones.guests(having: address) where other != id {
@@ -43,7 +43,7 @@ extension ReplicatedState {
                     entry.addressStamps.contains(where: { $0.value.seconds < stamp.seconds }),
                     entry.singleAddresses(under: settings.naming).contains(address)
                 else { continue }
-                entry.past.noteMove(of: address, atSeconds: clockSeconds)
+                entry.past.markFloating(of: address, atSeconds: clockSeconds)
                 derive(entry, atSeconds: clockSeconds)
             }
         }

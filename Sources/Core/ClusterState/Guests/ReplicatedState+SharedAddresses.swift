@@ -9,7 +9,7 @@ import Zones
 extension ReplicatedState {
     /// Marks a guest's new addresses as floating if they came from another guest by failover.
     /// Called before its claims are derived.
-    func noteSharedArrivals(at entry: inout GuestEntry) {
+    func recordSharedArrivals(at entry: inout GuestEntry) {
         guard rules.detectsFloatingAddresses, entry.guest.runState == .running else { return }
         let seen = entry.seenAddresses(under: settings.naming)
         for (address, network) in seen.sorted(by: { $0.key < $1.key })
@@ -21,13 +21,13 @@ extension ReplicatedState {
             guard hasMoved, seen.keys.contains(where: { entry.hasHad($0, in: network) }) else {
                 continue
             }
-            entry.past.noteMove(of: address, atSeconds: clockSeconds)
+            entry.past.markFloating(of: address, atSeconds: clockSeconds)
         }
     }
 
     /// Records as moved the shared addresses that this guest lost after they had already appeared
     /// on another guest.
-    mutating func noteSharedDepartures(from id: GuestID) {
+    mutating func recordSharedDepartures(from id: GuestID) {
         guard rules.detectsFloatingAddresses, let lost = guests[id]?.past.addresses else { return }
         for (address, held) in lost.sorted(by: { $0.key < $1.key }) {
             for other in zones.guests(having: address) where other != id {
@@ -39,7 +39,7 @@ extension ReplicatedState {
                     seen.keys.contains(where: { entry.hasHad($0, in: network, before: stamp.order) }
                     )
                 else { continue }
-                entry.past.noteMove(of: address, atSeconds: clockSeconds)
+                entry.past.markFloating(of: address, atSeconds: clockSeconds)
                 derive(entry, atSeconds: clockSeconds)
             }
         }
@@ -48,7 +48,7 @@ extension ReplicatedState {
     /// Records as moved the addresses that a guest shares with one other, if the one that had them
     /// first is switched off. Each has to keep another address in that network. A primary address
     /// does not float: whoever else has it has made a mistake.
-    mutating func noteTakeovers(around id: GuestID) {
+    mutating func recordTakeovers(around id: GuestID) {
         let seen = guests[id]?.seenAddresses(under: settings.naming) ?? [:]
         guard seen.count > 1 else { return }
         for (address, network) in seen.sorted(by: { $0.key < $1.key }) {
@@ -67,7 +67,7 @@ extension ReplicatedState {
                 })
             else { continue }
             for var entry in pair where entry.past.moved[address] == nil {
-                entry.past.noteMove(of: address, atSeconds: clockSeconds)
+                entry.past.markFloating(of: address, atSeconds: clockSeconds)
                 derive(entry, atSeconds: clockSeconds)
             }
         }

@@ -43,7 +43,7 @@ extension ReplicatedState {
             if effect.refusal == nil { effect.added = members[new.node] }
         }
         countVoters()
-        noteLaterRequest(of: change.context.author)
+        recordLaterRequest(of: change.context.author)
         return effect
     }
 

@@ -28,7 +28,7 @@ package struct PartialLosses: Sendable {
             for (name, address) in lost { addresses[name, default: []].insert(address) }
             for pair in DualStack.all(of: entry, in: state)
             where pair.ipv4.domain == pair.ipv6.domain {
-                note(pair, losing: lost.map(\.address), under: naming, claims: after)
+                recordChange(pair, losing: lost.map(\.address), under: naming, claims: after)
             }
         }
     }
@@ -36,7 +36,7 @@ package struct PartialLosses: Sendable {
     /// Adds one network of a dual-stack pair to `leftBehind` if the other one's address is lost.
     ///
     /// - `claims`: those of the guest after the change.
-    private mutating func note(
+    private mutating func recordChange(
         _ pair: DualStack, losing lost: [IPAddress], under naming: NamingPolicy,
         claims: [Publication.Claim]
     ) {

@@ -47,11 +47,11 @@ extension ReplicatedState {
         if rules.turnsClockBack, min(seconds, limit) > advancedSeconds.adding(Self.leapSeconds) {
             beforeLeapSeconds = advancedSeconds
         }
-        believe(min(seconds, limit))
+        advanceClockUnchecked(min(seconds, limit))
     }
 
     /// Advances `advancedSeconds` and `clockSeconds` without checking against the voters' clocks.
-    mutating func believe(_ seconds: UInt64) {
+    mutating func advanceClockUnchecked(_ seconds: UInt64) {
         advancedSeconds = max(advancedSeconds, min(seconds, Self.latestSeconds))
         clockSeconds = max(clockSeconds, advancedSeconds)
     }

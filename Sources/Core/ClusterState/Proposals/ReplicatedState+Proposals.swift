@@ -28,8 +28,8 @@ extension ReplicatedState {
             applied.outcomes = entry.outcomes
         case .apply:
             for command in proposal.commands {
-                note(command, of: proposal.node)
-                let (outcome, changes) = carryOut(command, by: proposal.node)
+                recordProposal(command, of: proposal.node)
+                let (outcome, changes) = execute(command, by: proposal.node)
                 applied.steps.append(.init(command: command, outcome: outcome, changes: changes))
             }
             applied.firstIndex = index
@@ -70,7 +70,7 @@ extension ReplicatedState {
     }
 
     /// Records when the proposer was heard, and moves the state's clock.
-    private mutating func note(_ command: Command, of node: NodeID) {
+    private mutating func recordProposal(_ command: Command, of node: NodeID) {
         members[node]?.heardSeconds = command.timeSeconds
         moveClock(to: command.timeSeconds)
     }

@@ -222,7 +222,7 @@ extension ReplicatedState {
         for (key, set) in EditPlan(following: new, self).records {
             regrouped.setStatic(set, at: key)
         }
-        for move in zones.staticMoves(under: resolved) { regrouped.carryOut(move) }
+        for move in zones.staticMoves(under: resolved) { regrouped.moveSet(move) }
         trial.adopt(regrouped.statics)
         if rules.keepsProvisionedNames { trial.adopt(zones.provisioned) }
         for (id, var entry) in guests {

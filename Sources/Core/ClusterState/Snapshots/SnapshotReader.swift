@@ -54,7 +54,7 @@ package struct SnapshotReader {
             try? state.settings.resolvedZones(by: state.rules), "snapshot.settings")
         state.restore(statics, zones: staticZones)
         state.zones.adopt(signed)
-        state.noteACMEKeys()
+        state.updateACMEKeys()
         state.zones.adopt(provisioned)
         state.restoreAddressTable()
         state.zones.restore(

@@ -230,10 +230,10 @@ extension ReplicatedState {
             return (.refused(refusal), [])
         }
         if let refusal = excess(of: plan.leases.steps) { return (.refused(refusal), []) }
-        return (.done, carryOut(plan, by: node))
+        return (.done, reverse(plan, by: node))
     }
 
-    private mutating func carryOut(_ plan: ZoneReversalPlan, by node: NodeID?) -> [ZoneChange] {
+    private mutating func reverse(_ plan: ZoneReversalPlan, by node: NodeID?) -> [ZoneChange] {
         let apex = plan.apex
         let comments = Dictionary(
             plan.formers.map { ($0.key, $0.comment) }, uniquingKeysWith: { first, _ in first })

@@ -169,7 +169,7 @@ extension ReplicatedState {
         staticIndex.put(note, set, at: place, over: former)
         staticIndex.version = index
         zones.setStatic(set, at: place)
-        if CededName.recordTypes.contains(place.key.type) { noteEdit(at: place.key.owner) }
+        if CededName.recordTypes.contains(place.key.type) { markEdited(at: place.key.owner) }
     }
 
     /// Stores a part of an import.
@@ -242,10 +242,10 @@ extension ReplicatedState {
         if let refusal = objection(to: changes, scope, takesNames: zoneImport.takesNames) {
             return (.refused(refusal), [])
         }
-        return (.done, carryOut(zoneImport, changes, leases: handover?.steps ?? [], by: node))
+        return (.done, writeImport(zoneImport, changes, leases: handover?.steps ?? [], by: node))
     }
 
-    private mutating func carryOut(
+    private mutating func writeImport(
         _ zoneImport: ZoneImport, _ changes: ZoneAudit.Changes, leases: [EditStep], by node: NodeID?
     ) -> [ZoneChange] {
         let apex = zoneImport.apex
@@ -317,7 +317,7 @@ extension ReplicatedState {
             if let target = move.target {
                 staticIndex.put(note, set, at: target, over: zones.statics[target])
             }
-            zones.carryOut(move)
+            zones.moveSet(move)
         }
     }
 

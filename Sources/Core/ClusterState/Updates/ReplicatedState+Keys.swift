@@ -38,7 +38,7 @@ extension ReplicatedState {
     }
 
     /// Tells the zones which update keys belong to ACME clients, whose TXT records are challenges.
-    mutating func noteACMEKeys() {
+    mutating func updateACMEKeys() {
         zones.setACMEKeys(Set(updateKeys.values.filter(\.isOfACMEClient).map(\.name)))
     }
 

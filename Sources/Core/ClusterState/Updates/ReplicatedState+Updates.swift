@@ -25,7 +25,7 @@ extension ReplicatedState {
         }
         if let refusal = unmetPrerequisite(of: update, former) { return refusal }
         var wanted = former
-        for step in update.steps { Self.carryOut(step, in: &wanted[step.key.owner, default: [:]]) }
+        for step in update.steps { Self.applyStep(step, in: &wanted[step.key.owner, default: [:]]) }
         let changes = names.flatMap { name in
             let old = former[name] ?? [:]
             let new = wanted[name] ?? [:]
@@ -138,7 +138,7 @@ extension ReplicatedState {
 
     /// Applies one step to the sets at a name. Per RFC 2136 section 3.4.2, an addition that would
     /// put a CNAME beside other records is ignored. The latest TTL applies to the whole set.
-    private static func carryOut(_ step: ZoneUpdate.Step, in sets: inout [RecordType: RecordSet]) {
+    private static func applyStep(_ step: ZoneUpdate.Step, in sets: inout [RecordType: RecordSet]) {
         let owner = step.key.owner
         let type = step.key.type
         switch step.kind {

@@ -15,7 +15,7 @@ struct InheritedDomains {
     }
 
     /// Records that an IPv4 address has a name in a domain.
-    mutating func note(_ verdict: AddressVerdict, in domain: DomainName) {
+    mutating func recordName(_ verdict: AddressVerdict, in domain: DomainName) {
         let known = named[verdict.interface] ?? []
         guard known.count < Self.limit,
             !known.contains(where: { $0.found.address.network == verdict.found.address.network })

@@ -101,9 +101,9 @@ package struct Naming {
         for verdict in ordered {
             switch verdict.outcome {
             case .withheld(let reason):
-                note(verdict, reason)
+                addFinding(verdict, reason)
             case .floating(let reason):
-                if !claimService(verdict) { note(verdict, reason) }
+                if !claimService(verdict) { addFinding(verdict, reason) }
             case .accepted:
                 if let name, !claimHost(verdict, name) { refused.append(verdict) }
                 _ = claimService(verdict)
@@ -142,7 +142,7 @@ package struct Naming {
         return publication.claims.dropFirst(earlier).first?.name
     }
 
-    private mutating func note(_ verdict: AddressVerdict, _ reason: Withholding) {
+    private mutating func addFinding(_ verdict: AddressVerdict, _ reason: Withholding) {
         recordFinding(verdict.address.description, reason)
         if case .maturing(let until) = reason {
             publication.reviewAtSeconds = min(until, publication.reviewAtSeconds ?? until)
@@ -226,7 +226,7 @@ extension Naming {
             return .failure(reason)
         }
         if verdict.isIPv4, let domain = domain ?? name.parent {
-            inherited.note(verdict, in: domain)
+            inherited.recordName(verdict, in: domain)
         }
         return .success(name)
     }

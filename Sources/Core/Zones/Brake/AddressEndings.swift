@@ -14,7 +14,7 @@ extension ZoneSet {
     ///
     /// - `ended`: the addresses that have ended, or had ended until now.
     /// - `kept`: those that the guest has. Their names may depend on an ended one.
-    package mutating func noteEndings(
+    package mutating func recordEndings(
         _ ended: Set<IPAddress>, keeping kept: Set<IPAddress>, in claims: [StampedClaim],
         of guest: GuestID
     ) {
@@ -33,7 +33,7 @@ extension ZoneSet {
 
     /// Exempts from the brake the addresses that a guest lost by a move or by expiry, also those
     /// whose removal is held. Does nothing unless it is seen with another address under its name.
-    package mutating func noteLosses(_ lost: Set<IPAddress>, in claims: [StampedClaim]) {
+    package mutating func recordLosses(_ lost: Set<IPAddress>, in claims: [StampedClaim]) {
         guard !GuestChanges.seenAddresses(of: claims).isEmpty else { return }
         guestChanges.endings.addresses.formUnion(lost)
     }

@@ -14,7 +14,7 @@ struct EvidentChanges: Sendable {
 
     /// Compares a guest's old and new claims, and records the names and addresses affected by a
     /// rename, by its deletion, or by the loss of only some of its addresses.
-    mutating func note(from former: [StampedClaim], to present: [StampedClaim]) {
+    mutating func recordChange(from former: [StampedClaim], to present: [StampedClaim]) {
         guard !former.isEmpty else { return }
         let all = former + present
         let before = Set(former.map(\.claim.name))

@@ -24,11 +24,11 @@ struct GuestChanges: Sendable {
     }
 
     /// Compares a guest's old and new claims, and records the addresses it newly uses or gave up.
-    mutating func note(from former: [StampedClaim], to present: [StampedClaim]) {
+    mutating func recordChange(from former: [StampedClaim], to present: [StampedClaim]) {
         let seen = Self.seenAddresses(of: present)
         let new = seen.subtracting(Self.seenAddresses(of: former))
         fresh.formUnion(new)
-        if !new.isEmpty { noteNames(of: new, from: former, to: present) }
+        if !new.isEmpty { recordNames(of: new, from: former, to: present) }
         let had = Set(present.compactMap { $0.claim.address?.address })
         let lost = former.filter { claim in
             claim.claim.address.map { !had.contains($0.address) } ?? false
@@ -52,7 +52,7 @@ struct GuestChanges: Sendable {
     }
 
     /// Adds the names of a guest's newly seen addresses to `seenNames` and `regainedNames`.
-    private mutating func noteNames(
+    private mutating func recordNames(
         of new: Set<IPAddress>, from former: [StampedClaim], to present: [StampedClaim]
     ) {
         let families = Set(former.compactMap { $0.hostAddress?.address.family })

@@ -158,7 +158,7 @@ package struct ZoneBrake: Hashable, Sendable {
     }
 
     /// Counts the held guests as let through.
-    mutating func notePassing(atSeconds now: UInt64) {
+    mutating func countAsPassed(atSeconds now: UInt64) {
         for set in held.values where set.isCounted {
             guard let name = set.current?.hostName else { continue }
             passed.add(name, .init(atSeconds: now, isFromSettings: set.isFromSettings))
@@ -167,7 +167,7 @@ package struct ZoneBrake: Hashable, Sendable {
 
     /// Stops counting the guests that were seen again. If one regained an address while changes are
     /// held, restarts the grace period, so that the others have time to return too.
-    mutating func noteReturns(_ changes: GuestChanges, atSeconds now: UInt64) {
+    mutating func recordReturns(_ changes: GuestChanges, atSeconds now: UInt64) {
         let isBack = changes.regainedNames.contains {
             countedByGuest[$0] != nil || passed.changes[$0] != nil
         }

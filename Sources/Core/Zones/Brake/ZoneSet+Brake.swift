@@ -59,10 +59,10 @@ extension ZoneSet {
 
 extension ZoneSet {
     /// Tells each brake which guests were seen since the last commit.
-    mutating func noteReturns(atSeconds seconds: UInt64) {
+    mutating func reportReturnsToBrakes(atSeconds seconds: UInt64) {
         guard rules.remembersBrakedGuests, !guestChanges.seenNames.isEmpty else { return }
         for apex in Array(brakes.keys) {
-            brakes[apex]?.noteReturns(guestChanges, atSeconds: seconds)
+            brakes[apex]?.recordReturns(guestChanges, atSeconds: seconds)
             if brakes[apex]?.isEmpty == true { brakes[apex] = nil }
         }
     }
@@ -127,7 +127,7 @@ extension ZoneSet {
             return true
         }
         if rules.remembersBrakedGuests {
-            brake.notePassing(atSeconds: seconds)
+            brake.countAsPassed(atSeconds: seconds)
         } else {
             let passing = rules.brakesGuests ? brake.countedByGuest.count : brake.counted
             brake.window.add(passing, atSeconds: seconds)
@@ -181,7 +181,7 @@ extension ZoneSet {
         let isDraft = isServedSigned(apex)
         if !isDraft {
             changed += advance(apex, atSeconds: seconds)
-            note(journal, in: apex)
+            appendToJournal(journal, in: apex)
         }
         if signed[apex] != nil { review(changed.map(\.key) + removed, in: apex) }
         let difference = ZoneDifference(

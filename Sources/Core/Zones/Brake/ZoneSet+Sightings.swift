@@ -24,19 +24,19 @@ extension ZoneSet {
         for apex in Array(open.keys) {
             let sets = open.removeValue(forKey: apex) ?? []
             open[apex] = sets.map { set in
-                pointers.remove(set.key) == nil ? set : believed(set)
+                pointers.remove(set.key) == nil ? set : exemptFromBrake(set)
             }
         }
         for key in pointers.sorted() {
             guard let apex = apex(of: key.owner), let held = brakes[apex]?.held[key] else {
                 continue
             }
-            open[apex, default: []].append(believed(held))
+            open[apex, default: []].append(exemptFromBrake(held))
         }
     }
 
     /// Returns the change as exempt from the brake, and records that for the providers' brakes.
-    private mutating func believed(_ set: HeldSet) -> HeldSet {
+    private mutating func exemptFromBrake(_ set: HeldSet) -> HeldSet {
         origins.sightings.insert(set.key)
         return set.asSighting
     }

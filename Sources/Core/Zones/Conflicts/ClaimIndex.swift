@@ -99,12 +99,12 @@ struct ClaimIndex: Sendable {
         for (position, claim) in new.enumerated() {
             guard let address = claim.hostAddress else { continue }
             places[address, default: []].append(ClaimPlace(guest: guest, position: position))
-            note(address.routingDomain)
+            addRoutingDomain(address.routingDomain)
         }
     }
 
     /// Adds a routing domain to `routingDomains`, unless it is there already.
-    private mutating func note(_ domain: RoutingDomain) {
+    private mutating func addRoutingDomain(_ domain: RoutingDomain) {
         guard !routingDomains.contains(domain) else { return }
         routingDomains = [.global] + (routingDomains.dropFirst() + [domain]).sorted()
     }

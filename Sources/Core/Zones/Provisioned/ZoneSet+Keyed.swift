@@ -25,7 +25,7 @@ extension ZoneSet {
     /// Adds or replaces a set that a TSIG key wrote by dynamic update; `nil` removes it. Takes
     /// effect at `commit`, where the brake lets it through.
     package mutating func setKeyed(_ set: KeyedSet?, at key: RecordSetKey, of keyName: String) {
-        noteOwn(key)
+        markOwnSetTouched(key)
         if rules.brakesNoKeys, self.set(key).map(isKeyed) ?? true { touched.keyedSets.insert(key) }
         provisioned.keyed.replace(key, of: keyName, with: set)
         touched.names.insert(key.owner)

@@ -12,7 +12,7 @@ extension ZoneSet {
         _ records: [[UInt8]]?, at key: RecordSetKey, isRequested: Bool
     ) {
         guard provisioned[key] != records else { return }
-        if isRequested { noteOwn(key) }
+        if isRequested { markOwnSetTouched(key) }
         provisioned.replace(key, with: records)
         touched.names.insert(key.owner)
         if let address = address(ofPointer: key.owner) { touched.addresses.insert(address) }

@@ -32,7 +32,7 @@ extension ZoneSet {
         guard let former = signed.removeValue(forKey: apex), former.isServed, zones[apex] != nil
         else { return [] }
         _ = advance(apex, atSeconds: seconds)
-        note(apex, since: nil)
+        updateJournal(apex, since: nil)
         return [.replaced(apex: apex, sets: zones[apex]?.allSets ?? [])]
     }
 
@@ -75,14 +75,14 @@ extension ZoneSet {
             guard publication.holdsAuthority else { throw .missingSOA }
         }
         if wasServed { setSerial(publication.serial, of: apex) }
-        let changes = carryOut(publication)
+        let changes = writeSigned(publication)
         if wasServed { return follow(publication, changes) }
         guard publication.isComplete else { return [] }
         return begin(publication)
     }
 
     /// Writes the leader's signed changes into the signed zone, and returns them for the journal.
-    private mutating func carryOut(_ publication: ZonePublication) -> [ZoneJournal.Change] {
+    private mutating func writeSigned(_ publication: ZonePublication) -> [ZoneJournal.Change] {
         let apex = publication.apex
         var changes: [ZoneJournal.Change] = []
         for set in publication.changed {
@@ -104,7 +104,7 @@ extension ZoneSet {
     private mutating func follow(
         _ publication: ZonePublication, _ changes: [ZoneJournal.Change]
     ) -> [ZoneChange] {
-        note(changes, in: publication.apex)
+        appendToJournal(changes, in: publication.apex)
         return [
             .signed(
                 ZoneDifference(
@@ -127,7 +127,7 @@ extension ZoneSet {
             return []
         }
         signed[apex]?.isServed = true
-        note(apex, since: nil)
+        updateJournal(apex, since: nil)
         return [.replaced(apex: apex, sets: zone.allSets)]
     }
 }

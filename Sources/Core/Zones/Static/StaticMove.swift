@@ -103,7 +103,7 @@ extension ZoneSet {
     }
 
     /// Moves a set. Takes effect at `configure`.
-    package mutating func carryOut(_ move: StaticMove) {
+    package mutating func moveSet(_ move: StaticMove) {
         let set = statics[move.source]
         if !move.isCopy { statics.replace(move.source, with: nil) }
         if let target = move.target { statics.replace(target, with: set) }

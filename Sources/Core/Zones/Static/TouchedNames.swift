@@ -32,8 +32,9 @@ struct TouchedNames: Sendable {
     /// Notes that a static or provisioned set changes.
     ///
     /// - `types`: those of everything at the name that is no guest's.
-    mutating func note(_ key: RecordSetKey, wasOwn: Bool, types: @autoclosure () -> Set<RecordType>)
-    {
+    mutating func recordTouched(
+        _ key: RecordSetKey, wasOwn: Bool, types: @autoclosure () -> Set<RecordType>
+    ) {
         if self.wasOwn[key.owner] == nil {
             self.wasOwn[key.owner] = wasOwn
             formerTypes[key.owner] = types()

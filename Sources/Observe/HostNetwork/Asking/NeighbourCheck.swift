@@ -70,22 +70,22 @@ struct NeighbourCheck: Sendable {
 
     /// Records traffic from the guest. Solicits early if the guest was idle during the last
     /// attempt, or after a broadcast, which may come from a system that has just booted.
-    mutating func noteLife(isBroadcast: Bool, at now: ContinuousClock.Instant) {
+    mutating func recordSignOfLife(isBroadcast: Bool, at now: ContinuousClock.Instant) {
         if awaitsLife || isBroadcast && now >= (askedAt ?? now) + Self.broadcastPause {
             bringForward(to: now)
         }
     }
 
     /// Resets the backoff, and schedules the next solicitation as early as allowed.
-    mutating func noteChange(at now: ContinuousClock.Instant) {
+    mutating func resetBackoff(at now: ContinuousClock.Instant) {
         pause = GrowingPause()
         bringForward(to: now)
     }
 
     /// Resets the misses and the backoff when the guest's NIC comes up, to give it time to boot.
-    mutating func noteStart(at now: ContinuousClock.Instant) {
+    mutating func resetForBoot(at now: ContinuousClock.Instant) {
         misses = 0
-        noteChange(at: now)
+        resetBackoff(at: now)
     }
 
     /// Marks the DHCPv6 lease as ended: it expired, the server revoked it or the guest declined it.
@@ -105,7 +105,7 @@ struct NeighbourCheck: Sendable {
     ) -> Bool {
         leaseEnd = order.delaySeconds.map { start + .seconds($0) }
         let isOver = leaseEnd.map { now >= $0 } ?? false
-        if isOver, !isLeaseOver { noteChange(at: now) }
+        if isOver, !isLeaseOver { resetBackoff(at: now) }
         isLeaseOver = isOver
         guard order.mayAsk else {
             if isOver { endLease() }
@@ -129,7 +129,7 @@ struct NeighbourCheck: Sendable {
         guard isAlive else { return }
         misses += 1
         if misses < (isLeaseOver ? Self.missLimit.afterLease : Self.missLimit.usual) {
-            noteChange(at: now)
+            resetBackoff(at: now)
         } else {
             progress = isLeaseOver ? .leaseRunOut : .silent
         }

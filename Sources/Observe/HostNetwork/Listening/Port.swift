@@ -94,7 +94,7 @@ final class Port {
         guard let new = attachment?.link else { return false }
         defer { link = new }
         guard link != nil, link != new else { return false }
-        memory.noteMove(at: now)
+        memory.forgetIPv6(at: now)
         reported = memory.heard
         nextTurn = now
         return true

@@ -112,9 +112,11 @@ struct PortIPv6: Sendable {
         if frame.isFromSystem { lastActivity = now }
         let isChange = frame.showsChange(isNew: isNew)
         for index in checks.indices {
-            if frame == .linkLocalProbe { checks[index].noteStart(at: now) }
-            if isChange { checks[index].noteChange(at: now) }
-            if frame.isFromSystem { checks[index].noteLife(isBroadcast: isBroadcast, at: now) }
+            if frame == .linkLocalProbe { checks[index].resetForBoot(at: now) }
+            if isChange { checks[index].resetBackoff(at: now) }
+            if frame.isFromSystem {
+                checks[index].recordSignOfLife(isBroadcast: isBroadcast, at: now)
+            }
         }
     }
 

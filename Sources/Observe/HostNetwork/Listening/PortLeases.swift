@@ -88,7 +88,7 @@ struct PortLeases: Sendable {
     mutating func endSearch(in tag: VLANID?) { searches[tag] = nil }
 
     /// Resets the count of DHCPDISCOVERs, because the guest has used an address and needs no lease.
-    mutating func noteAddress(in tag: VLANID?) {
+    mutating func resetDiscoverCount(in tag: VLANID?) {
         guard let search = searches[tag] else { return }
         searches[tag] = Search(
             start: search.start, limit: search.limit * (search.reached == nil ? 1 : 4))

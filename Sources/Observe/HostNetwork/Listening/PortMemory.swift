@@ -128,7 +128,7 @@ package struct PortMemory: Sendable {
     }
 
     /// Forgets all IPv6 state, because the port has moved to another bridge or VLAN.
-    package mutating func noteMove(at now: ContinuousClock.Instant) {
+    package mutating func forgetIPv6(at now: ContinuousClock.Instant) {
         ipv6 = PortIPv6(at: now)
         list.remove { $0.address.isIPv6 }
     }
@@ -239,7 +239,7 @@ package struct PortMemory: Sendable {
         for index in checks.indices where checks[index].order.tag == tag {
             if checks[index].record(replyFor: address, to: asker, at: now) { isAnswer = true }
         }
-        leases.noteAddress(in: tag)
+        leases.resetDiscoverCount(in: tag)
         return ipv6.record(replyFor: address, to: asker) || isAnswer
     }
 
@@ -361,7 +361,7 @@ package struct PortMemory: Sendable {
     private mutating func hear(_ heard: HeardAddress, at now: Moment) {
         let hearing = list.add(heard, at: now)
         trials[heard.tag]?.hear(heard.address, hearing)
-        if heard.otherMAC == nil { leases.noteAddress(in: heard.tag) }
+        if heard.otherMAC == nil { leases.resetDiscoverCount(in: heard.tag) }
         for index in checks.indices where checks[index].order.address == heard.address {
             checks[index].hear(at: now.instant)
         }

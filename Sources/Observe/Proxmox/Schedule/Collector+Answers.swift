@@ -13,7 +13,7 @@ extension Collector {
         end(call)
         switch result {
         case .success(let data):
-            noteAnswer(of: call)
+            recordAnswer(of: call)
             handle(data, of: call, now: now, random: random)
         case .failure(let error):
             handle(error, of: call, now: now, random: random)
@@ -32,7 +32,7 @@ extension Collector {
     /// Handles an answer that is the same as the last one.
     mutating func receiveSame(_ call: Call, now: ContinuousClock.Instant) {
         end(call)
-        noteAnswer(of: call)
+        recordAnswer(of: call)
         guard case .configuration(let place) = call, guests[place.vmid]?.entry.place == place
         else { return }
         guests[place.vmid]?.confirmConfiguration(now: now)
@@ -46,7 +46,7 @@ extension Collector {
         survey?.calls.remove(call)
     }
 
-    private mutating func noteAnswer(of call: Call) {
+    private mutating func recordAnswer(of call: Call) {
         if let node = call.node, health.succeed(node) { touchGuests(on: node) }
     }
 

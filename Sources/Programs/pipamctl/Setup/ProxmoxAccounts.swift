@@ -226,7 +226,7 @@ struct AccountProgram {
     }
 
     /// Runs a command. Returns the secret if that created a token.
-    func carryOut(_ command: AccountCommand) throws(ControlError) -> String? {
+    func execute(_ command: AccountCommand) throws(ControlError) -> String? {
         let result = try program.run(command.arguments)
         guard result.status == 0 else { throw failure("\(command)", result) }
         guard command == .newToken else { return nil }

@@ -69,7 +69,7 @@ extension Setup {
         draft.choosesNetworks = true
         let approval = await approval(for: &plan, draft, client)
         guard try isWanted(plan) else { return false }
-        try plan.carryOut(with: nil)
+        try plan.apply(with: nil)
         try applySettings(plan, service)
         guard try await approval.run(agrees: isAgreed) else { throw CommonOptions.attention }
         return true

@@ -188,7 +188,7 @@ struct Setup: AsyncParsableCommand {
         if dryRun {
             return try StandardStreams.emit(prose: await FirewallAdvice.text(from: client))
         }
-        try plan.carryOut(with: program)
+        try plan.apply(with: program)
         try applySettings(plan, service)
         if try client.isAgentRunning() {
             let counts = try await approval.run(agrees: isAgreed)

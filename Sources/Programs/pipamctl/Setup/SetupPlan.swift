@@ -65,14 +65,14 @@ struct SetupPlan {
     }
 
     /// Makes all changes. After an error the earlier ones stay, and a second run goes on.
-    func carryOut(with program: AccountProgram?) throws(ControlError) {
+    func apply(with program: AccountProgram?) throws(ControlError) {
         if let token { try keep(token) }
         // Agents use a token as soon as it is saved, so it gets its privileges first.
         var secret: String?
         var failure: ControlError?
         for command in accounts where failure == nil {
             do {
-                secret = try program?.carryOut(command) ?? secret
+                secret = try program?.execute(command) ?? secret
             } catch {
                 failure = error
             }

@@ -107,7 +107,7 @@ struct ZoneCopy: Sendable {
         var cuts = Cuts(apex: apex, now: .now)
         for key in divisions {
             let hosts = key.type == .ns ? set(key)?.data.compactMap { DomainName(wire: $0) } : nil
-            cuts.note(key, hosts: hosts ?? [])
+            cuts.recordSet(key, hosts: hosts ?? [])
         }
         cuts.finishAll()
         return cuts

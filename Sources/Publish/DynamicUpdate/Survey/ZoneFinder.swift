@@ -61,7 +61,9 @@ struct ZoneFinder: Sendable {
     }
 
     /// Records a zone's serial. One that is lower than before comes from a backup.
-    mutating func note(serial: UInt32, of zone: DomainName, now: ContinuousClock.Instant = .now) {
+    mutating func recordSerial(
+        serial: UInt32, of zone: DomainName, now: ContinuousClock.Instant = .now
+    ) {
         if let earlier = serials[zone], ZoneChanges.isEarlier(serial, than: earlier) {
             changed.insert(zone)
         }
@@ -90,7 +92,7 @@ struct ZoneFinder: Sendable {
     }
 
     /// Records the zone around a name; `nil` if the server has none.
-    mutating func note(
+    mutating func recordZone(
         _ name: DomainName, zone: DomainName?, now: ContinuousClock.Instant,
         isVerified: Bool = true
     ) {

@@ -66,27 +66,27 @@ extension Responder {
                 return verdict
             case .delegated(let cut, let labels):
                 refer(to: cut, labels: labels, progress, table, &writer)
-                verdict.note(cut)
+                verdict.addSource(cut)
                 verdict.isAuthoritative = progress.aliases > 0
                 return verdict
             case .redirected(let node, let labels):
-                verdict.note(node)
+                verdict.addSource(node)
                 guard
                     redirect(from: node, labels: labels, query, &progress, table, &writer, &verdict)
                 else { return verdict }
             case .empty(let zone):
                 proveAbsence(in: zone, progress, table, writer)
                 deny(zone, progress, table, &writer)
-                verdict.note(zone)
+                verdict.addSource(zone)
                 return verdict
             case .missing(let zone):
                 proveAbsence(in: zone, progress, table, writer)
                 deny(zone, progress, table, &writer)
-                verdict.note(zone)
+                verdict.addSource(zone)
                 verdict.code = .nameError
                 return verdict
             case .node(let node):
-                verdict.note(node)
+                verdict.addSource(node)
                 guard Self.isFollowed(node, query.type) else {
                     answer(query, node, progress, table, transport, &writer)
                     return verdict

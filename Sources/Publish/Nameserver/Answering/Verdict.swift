@@ -20,13 +20,13 @@ extension Responder {
 
 extension Responder.Verdict {
     /// Records a node as a source of the answer. The first source sets `origin`, the last `zone`.
-    mutating func note(_ node: NodeView) {
+    mutating func addSource(_ node: NodeView) {
         if origin == 0 { origin = UInt(bitPattern: node.base) }
         zone = node.zone
     }
 
     /// Records the zone with this number as a source of the answer, for a name without a node.
-    mutating func note(_ number: Int) {
+    mutating func addSource(_ number: Int) {
         if origin == 0 { origin = UInt(number) + 1 }
         zone = number
     }

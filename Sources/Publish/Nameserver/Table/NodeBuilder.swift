@@ -54,13 +54,13 @@ struct NodeBuilder {
     /// Adds a set that was compiled before.
     mutating func add(compiled set: some Collection<UInt8>, type: UInt16) {
         node += set
-        note(type)
+        countSet(type)
     }
 
     /// Compiles a set of the zone `apex` and adds it.
     mutating func add(_ set: RecordSet, of apex: DomainName) throws(NameserverError) {
         try RecordCompiler.append(set, apex: apex, to: &node)
-        note(set.key.type.rawValue)
+        countSet(set.key.type.rawValue)
     }
 
     /// Pads the node, and writes its size, its flags and how many sets it has.
@@ -76,7 +76,7 @@ struct NodeBuilder {
     }
 
     /// Counts an added record set, and sets the node flag that its type implies.
-    private mutating func note(_ type: UInt16) {
+    private mutating func countSet(_ type: UInt16) {
         setCount += 1
         switch type {
         case RecordType.ns.rawValue: if !flags.contains(.apex) { flags.insert(.cut) }

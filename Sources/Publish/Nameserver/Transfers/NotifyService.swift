@@ -170,7 +170,7 @@ private final class NotifyCore {
             sessions[sent] = session
         }
         let isFirstTry = serials[sent] == nil
-        note(notify)
+        recordSent(notify)
         // A lost NOTIFY is sent again.
         send(octets, to: notify.secondary)
         firstTries[sent] = octets
@@ -193,7 +193,7 @@ private final class NotifyCore {
 
     /// Records a NOTIFY in the statistics and the secondary's status. A retry counts the previous
     /// one as lost.
-    private func note(_ notify: NotifySchedule.Notify) {
+    private func recordSent(_ notify: NotifySchedule.Notify) {
         admission.count(.notify)
         if notify.isRepeated { admission.count(.notifyLost) }
         serials[Sent(secondary: notify.secondary, apex: notify.apex)] =

@@ -71,12 +71,13 @@ final class TransferHandler {
             switch verdict {
             case .verified(let verified): session = verified
             case .malformed:
-                note(TransferRefusal(.malformed, client: client), of: query, over: transport)
+                recordRefusal(
+                    TransferRefusal(.malformed, client: client), of: query, over: transport)
                 return .message(frame.empty(.formatError))
             case .refused(let refusal):
                 let cause = store.updates.cause(of: refusal, admission)
                 let key = DomainName(wire: refusal.record.keyName)
-                note(
+                recordRefusal(
                     TransferRefusal(.signature(cause), client: client, key: key), of: query,
                     over: transport)
                 return store.updates.reply(to: refusal, frame, from: client, admission)
@@ -191,7 +192,7 @@ extension TransferHandler {
     }
 
     /// Records a refusal, if a secondary would send such a request to keep its copy up to date.
-    private func note(
+    private func recordRefusal(
         _ refusal: TransferRefusal, of query: Query, over transport: Transport,
         having serial: SerialNumber? = nil
     ) {
@@ -208,7 +209,7 @@ extension TransferHandler {
         _ request: Request, _ code: ResponseCode, for cause: TransferRefusal.Cause? = nil
     ) -> Reply {
         if let cause {
-            note(
+            recordRefusal(
                 TransferRefusal(cause, client: request.client, key: request.keyName),
                 of: request.query, over: request.transport, having: request.serial)
         }

@@ -192,7 +192,7 @@ extension NetBoxComparison {
             current: row.fields, wanted: fields(of: address, key, place),
             written: lastWritten(row))
         let written = merge.written.at(key)
-        note(merge.kept, of: "\(guest.label) \(address.scoped)")
+        recordKeptFields(merge.kept, of: "\(guest.label) \(address.scoped)")
         // An interface that this plan creates has no id yet.
         let moves = merge.writes[.interface] != nil || isMadeNow(place) && isWhereWePut(row)
         guard

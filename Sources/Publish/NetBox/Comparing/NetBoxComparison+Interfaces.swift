@@ -162,7 +162,7 @@ extension NetBoxComparison {
         let mark = mark(of: guest.id)
         let fields = fields(of: interface, guest, in: row)
         let merge = FieldMerge(current: row.fields, wanted: fields, written: row.written)
-        note(merge.kept, of: "\(guest.label) \(interface.key)")
+        recordKeptFields(merge.kept, of: "\(guest.label) \(interface.key)")
         guard !merge.writes.isEmpty || merge.written != row.written || row.needsMark else {
             plan.settled += 1
             return

@@ -46,7 +46,7 @@ extension NetBoxComparison {
     }
 
     /// Notes VMs that seem to be the guest, in another cluster or in none.
-    mutating func noteOtherCluster(of guest: IPAMGuest) {
+    mutating func addOtherClusterNote(of guest: IPAMGuest) {
         let keys = view.context.keys(of: guest.interfaces)
         for row in index.foreignRows(elsewhere: guest, at: keys) {
             let other = row.fields[.cluster] ?? ""

@@ -28,7 +28,7 @@ extension NetBoxComparison {
         } else if request.purpose == .bringIntoStep,
             !lacksFields(.machine, object(guest), of: guest)
         {
-            noteOtherCluster(of: guest)
+            addOtherClusterNote(of: guest)
             create(guest)
             compareInterfaces(of: guest, in: nil)
         }
@@ -184,8 +184,9 @@ extension NetBoxComparison {
             current: currentFields(of: row, guest),
             wanted: fields.filter { cleared[$0.key] == nil },
             written: row.written)
-        note(merge.kept + cleared.keys.sorted { $0.rawValue < $1.rawValue }, of: guest.label)
-        noteDisks(of: guest, in: row)
+        recordKeptFields(
+            merge.kept + cleared.keys.sorted { $0.rawValue < $1.rawValue }, of: guest.label)
+        addDiskNote(of: guest, in: row)
         let before = row.written[TagMerge.name] ?? ""
         let tags = TagMerge(current: row.tags, wanted: self.tags(for: guest), written: before)
         let written = written(after: merge, tags, for: guest, in: row)
@@ -234,7 +235,7 @@ extension NetBoxComparison {
     }
 
     /// Notes virtual disks at NetBox whose sum is not the guest's size.
-    private mutating func noteDisks(of guest: IPAMGuest, in row: NetBoxRow) {
+    private mutating func addDiskNote(of guest: IPAMGuest, in row: NetBoxRow) {
         guard row.attachments > 0, let size = wanted.vm(guest, hasDisks: false)[.disk],
             size != row.fields[.disk]
         else { return }
@@ -297,7 +298,7 @@ extension NetBoxComparison {
     }
 
     /// Records, for the plan's notes, the fields that stay as people set them.
-    mutating func note(_ kept: [NetBoxField], of label: String) {
+    mutating func recordKeptFields(_ kept: [NetBoxField], of label: String) {
         keptFields += kept.map { "\($0.rawValue) of \(label)" }
     }
 

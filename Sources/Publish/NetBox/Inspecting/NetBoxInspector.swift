@@ -242,7 +242,7 @@ extension NetBoxInspector {
                 let row = found[object]?.row, row.written[vrf] == nil, row.mark?.isClaim != true
             else { continue }
             inspection.firstTables[object.id] = table
-            if table != row.fields[.vrf] { found[object]?.note(editOf: vrf) }
+            if table != row.fields[.vrf] { found[object]?.recordEdit(editOf: vrf) }
         }
     }
 }

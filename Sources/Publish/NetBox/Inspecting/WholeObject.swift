@@ -73,7 +73,7 @@ struct WholeObject: Sendable {
     }
 
     /// Notes an edit that only the change log shows.
-    mutating func note(editOf name: String) { edits.insert(name) }
+    mutating func recordEdit(editOf name: String) { edits.insert(name) }
 
     private func has(_ field: NetBoxField) -> Bool { row.fields[field] != nil }
 

@@ -41,7 +41,7 @@ struct NetBoxRequest: Sendable {
             case 200...299:
                 let skipped = try await tag == nil ? missing(items, response) : []
                 for item in items where item.id.map(skipped.contains) ?? false {
-                    await note(item, "it could not be found", in: &answer)
+                    await recordRefusal(item, "it could not be found", in: &answer)
                 }
                 answer.done += try Self.numbered(items, response).filter { item, _ in
                     !(item.id.map(skipped.contains) ?? false)
@@ -123,11 +123,11 @@ struct NetBoxRequest: Sendable {
             let reason =
                 (response.status == 500 ? NetBoxRefusal.failure : "")
                 + NetBoxRefusal.text(of: response)
-            await note(first, reason, isMissing: response.status == 404, in: &answer)
+            await recordRefusal(first, reason, isMissing: response.status == 404, in: &answer)
             return answer
         }
         let named = Self.named(in: response, among: items)
-        for (place, reason) in named { await note(items[place], reason, in: &answer) }
+        for (place, reason) in named { await recordRefusal(items[place], reason, in: &answer) }
         let half = items.count / 2
         let parts =
             named.isEmpty
@@ -150,7 +150,7 @@ struct NetBoxRequest: Sendable {
 
     /// Notes why an object was refused. One that is gone need not be removed; but NetBox also says
     /// so of an object that the token's user may view and not write.
-    private func note(
+    private func recordRefusal(
         _ item: Item, _ reason: String, isMissing: Bool = false, in answer: inout Answer
     ) async {
         let isMissing =

@@ -43,7 +43,7 @@ struct ZoneContents {
             guard let set = FoundSet(raw), name.map({ set.key.owner == $0 }) ?? true,
                 set.key.owner.isAtOrBelow(cuts.apex)
             else { return }
-            if set.isServed { cuts.note(set.key, hosts: set.hosts) }
+            if set.isServed { cuts.recordSet(set.key, hosts: set.hosts) }
             add(set)
         }
     }

@@ -34,7 +34,7 @@ struct DueIndex: Sendable {
         }
     }
 
-    mutating func note(_ key: RecordSetKey, expirationSeconds: UInt64) {
+    mutating func recordExpiration(_ key: RecordSetKey, expirationSeconds: UInt64) {
         let bucket = Self.bucket(of: expirationSeconds)
         var keys: [RecordSetKey] = []
         // The array is taken out so that it is not copied.

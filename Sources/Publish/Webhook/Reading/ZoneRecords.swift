@@ -35,7 +35,7 @@ struct ZoneRecords: Sendable {
         }
         for (key, found) in endpoints {
             let hosts = key.type == .ns ? found.flatMap { $0.data ?? [] } : []
-            cuts.note(key, hosts: hosts.compactMap { DomainName(wire: $0) })
+            cuts.recordSet(key, hosts: hosts.compactMap { DomainName(wire: $0) })
             let text = Self.onlyText(found)
             let entry = RegistryEntry.read(
                 key, text: text, ttlSeconds: 0, cluster: cluster, interim: interim)

@@ -37,7 +37,7 @@ package final class RequestLog: Sendable {
     package var counts: [Kind: UInt64] { state.withLock { $0.counts } }
 
     /// Records and counts a request. `request` is its ID from `X-Request-Id`.
-    func note(_ text: String, module: ProxyModule?, status: Int, request: String?) {
+    func recordRequest(_ text: String, module: ProxyModule?, status: Int, request: String?) {
         var now = timespec()
         clock_gettime(CLOCK_REALTIME, &now)
         let seconds = Double(now.tv_sec) + Double(now.tv_nsec / 1_000_000) / 1_000

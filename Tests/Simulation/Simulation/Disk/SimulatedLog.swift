@@ -65,7 +65,7 @@ final class SimulatedLog: ReplicaLog {
         try disk.write(records, mustSync: mustSync)
     }
 
-    func noteSnapshot(_ descriptor: SnapshotDescriptor) throws(ConsensusError) {
+    func recordSnapshot(_ descriptor: SnapshotDescriptor) throws(ConsensusError) {
         try disk.write([(.snapshot(descriptor), octets: 3 * Self.headerOctets)], mustSync: true)
     }
 

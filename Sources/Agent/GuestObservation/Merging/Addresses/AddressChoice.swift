@@ -37,10 +37,10 @@ struct AddressChoice {
             orders.checks += choice.ipv6Checks(validator)
         }
         report.guest.interfaces.removeAll { $0.isOtherNIC && $0.addresses.isEmpty }
-        noteTimes(facts)
+        recordTimes(facts)
     }
 
-    private mutating func noteTimes(_ facts: AddressFacts) {
+    private mutating func recordTimes(_ facts: AddressFacts) {
         let nics = report.guest.interfaces
         let ipv4 = { (nic: GuestInterface) in
             nic.addresses(of: .ipv4).map(\.address.address).filter(\.isUsable)

@@ -41,7 +41,7 @@ struct AskingHosts {
                 let route = PortRoute(for: inquiry, among: state.networks.all())
                 sent += route.targets(for: inquiry.questions)
                 finish(&inquiry, respond)
-                schedules[node]?.note(inquiry, isReported: true, atSeconds: now)
+                schedules[node]?.recordOutcome(inquiry, isReported: true, atSeconds: now)
                 outcomes += [inquiry.outcome].compactMap(\.self)
             }
         }

@@ -25,7 +25,7 @@ struct ListeningBridges {
         uses.expire(atSeconds: now)
         uses.record(BridgeSighting(address, mac: mac, isReply: false), in: pool, atSeconds: now)
         for node in ListeningHosts.nodes {
-            schedules[node]?.note(mac, heardAt: ScopedAddress(address))
+            schedules[node]?.resetBackoff(mac, heardAt: ScopedAddress(address))
             for found in uses.findings(on: node, everywhere: false, in: hosts.state, atSeconds: now)
                 + uses.findingsOfGuests(in: hosts.state, atSeconds: now)
             {
@@ -54,7 +54,7 @@ struct ListeningBridges {
                 for (pool, device) in suspect.outcome(of: answers, atSeconds: now) {
                     try hosts.report(DeviceReport([device], in: pool, wasAsked: true))
                 }
-                schedules[node]?.note(answers, about: suspect, atSeconds: now)
+                schedules[node]?.recordOutcome(answers, about: suspect, atSeconds: now)
             }
         }
     }

@@ -111,7 +111,7 @@ struct ListeningHosts {
         guests[vmid, default: ("pve1", new)].guest.settings = settings
         attach(vmid)
         if guests[vmid]?.guest.attachments["net0"]?.link != former {
-            ports[vmid]?[0].noteMove(at: now.instant)
+            ports[vmid]?[0].forgetIPv6(at: now.instant)
             try reportChanges(of: vmid)
         }
         try sendReport(vmid)
