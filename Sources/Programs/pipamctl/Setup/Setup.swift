@@ -168,7 +168,8 @@ struct Setup: AsyncParsableCommand {
             commonLevel: cluster?.standing == .member ? cluster?.highestLevel : nil,
             isFocused: try (changesNames || hasSwitch) && !SetupSettings(host).domains.isEmpty)
         if addressTags != nil {
-            try AddressTagSetup.check(on: host, commonLevel: questions.commonLevel)
+            try AddressTagSetup.check(
+                on: host, isKnownToAllHosts: questions.allHostsKnow(.addressTags))
         }
         let seen = await GuestNetwork.seen(by: client)
         let known = (try? await client.answer(to: NetworkAPI.list()).networks) ?? []

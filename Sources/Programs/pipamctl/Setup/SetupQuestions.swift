@@ -164,7 +164,7 @@ struct SetupQuestions {
     /// it cannot prompt, it turns listening on for a new cluster only.
     func listensToGuests(_ settings: SetupSettings) throws -> Bool? {
         if let answer = given.listensToGuests { return answer }
-        guard settings.listensToGuests == nil, commonLevel ?? .max >= 3 else { return nil }
+        guard settings.listensToGuests == nil, allHostsKnow(.listening) else { return nil }
         guard asksAll else { return settings.domains.isEmpty ? true : nil }
         try StandardStreams.emit(
             prose: """
@@ -184,7 +184,7 @@ struct SetupQuestions {
     /// - `listens`: the answer of `listensToGuests`.
     func extendsListening(_ settings: SetupSettings, listens: Bool?) throws -> Bool? {
         guard settings.asksGuests == nil || settings.hearsDevices == nil,
-            listens ?? settings.listensToGuests ?? false, commonLevel ?? .max >= 4
+            listens ?? settings.listensToGuests ?? false, allHostsKnow(.askingGuests)
         else { return nil }
         guard listens == nil else { return true }
         guard asksAll else { return nil }
