@@ -135,7 +135,7 @@ extension PVEProxySettings {
             return label == LocalHost.name() ? (try? LocalHost.managementAddresses()) ?? [] : []
         }
         // A connection to an address of this host comes from that address.
-        let sources = addresses.filter { listen ?? $0 == $0 && !LocalHost.lacks($0) }
+        let sources = addresses.filter { (listen ?? $0) == $0 && !LocalHost.lacks($0) }
         guard let first = sources.first, !sources.contains(where: access.admits) else { return nil }
         return """
             \(Self.path) bars this host itself: allow \(first) there with ALLOW_FROM, and run \

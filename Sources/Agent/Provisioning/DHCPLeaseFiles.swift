@@ -22,7 +22,7 @@ package struct DHCPLeaseFiles: Sendable {
     /// The leases that have not ended.
     func current() -> [HostLease] {
         let now = WallClock.nowSeconds()
-        return recent.current().filter { $0.endsSeconds ?? .max > now }
+        return recent.current().filter { ($0.endsSeconds ?? .max) > now }
     }
 
     private static func read(_ path: String) -> [HostLease] {

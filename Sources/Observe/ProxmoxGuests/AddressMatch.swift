@@ -160,7 +160,7 @@ private struct Matches {
         for (index, interface) in interfaces.enumerated() {
             for own in interface.addresses where own.origin.isObserved && own.deviceMAC == nil {
                 let network = own.address.network
-                guard network.contains(address), network.prefixLength > best?.length ?? -1 else {
+                guard network.contains(address), network.prefixLength > (best?.length ?? -1) else {
                     continue
                 }
                 best = (index, network.prefixLength)

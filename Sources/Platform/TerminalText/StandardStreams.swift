@@ -52,7 +52,7 @@ package enum StandardStreams {
     package static func complain(_ problem: String, remedy: String) {
         guard !remedy.isEmpty else { return complain(problem) }
         let line = "\(problem); \(remedy)"
-        let fits = line.count <= TableLayout.width(of: STDERR_FILENO) ?? .max
+        let fits = line.count <= (TableLayout.width(of: STDERR_FILENO) ?? .max)
         complain(fits ? line : "\(problem);\n  \(remedy)")
     }
 }

@@ -104,8 +104,8 @@ struct ColumnFit {
     private func squeezed(_ widths: [Int?], by excess: Int) -> [Int?] {
         var widths = widths
         for _ in 0..<excess {
-            let widest = widths.indices.max { widths[$0] ?? 0 < widths[$1] ?? 0 }
-            guard let widest, let width = widths[widest], width > Self.steps.min() ?? 0 else {
+            let widest = widths.indices.max { (widths[$0] ?? 0) < (widths[$1] ?? 0) }
+            guard let widest, let width = widths[widest], width > (Self.steps.min() ?? 0) else {
                 break
             }
             widths[widest] = width - 1

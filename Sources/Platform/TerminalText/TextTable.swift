@@ -109,7 +109,7 @@ package struct TextTable: Sendable {
         guard let message, let about = head.firstIndex(of: message.about),
             let column = shown.firstIndex(where: { head[$0] == message.column })
         else { return note }
-        let cut = rows.filter { $0[shown[column]].count > widths[column] ?? 0 }
+        let cut = rows.filter { $0[shown[column]].count > (widths[column] ?? 0) }
         return note + cut.map { "  \($0[about]): \($0[shown[column]])" }
     }
 

@@ -39,7 +39,7 @@ package struct Workbook: Sendable {
             (
                 id: $0["id"],
                 sheet: Sheet(
-                    name: $0["name"] ?? "", isHidden: $0["state"] ?? "visible" != "visible")
+                    name: $0["name"] ?? "", isHidden: ($0["state"] ?? "visible") != "visible")
             )
         }
         let parts = try archive.elements("Relationship", in: links, limit: 4 * Self.sheetLimit) {

@@ -159,7 +159,8 @@ struct Address: AsyncParsableCommand {
         /// none or several.
         private func onlyNetwork(among known: [NetworkSummary]) throws -> NetworkSummary {
             let declared = known.filter {
-                $0.isDeclared && holder.scope.routingDomain ?? $0.routingDomain == $0.routingDomain
+                $0.isDeclared
+                    && (holder.scope.routingDomain ?? $0.routingDomain) == $0.routingDomain
             }
             guard let first = declared.first else {
                 throw ControlError.invalid(

@@ -100,7 +100,7 @@ struct Keys: AsyncParsableCommand {
                 guard case .invalid = error else { throw error }
                 return true
             }
-            guard shown.key.sets < present?.sets ?? 0 else { return true }
+            guard shown.key.sets < (present?.sets ?? 0) else { return true }
             try StandardStreams.emit(shown.text)
             return try question.confirm()
         }

@@ -36,6 +36,6 @@ extension AddressRow {
     var hintedUse: AddressHolder? {
         let uses = [holder].compactMap(\.self) + others
         guard let first = uses.first, ![.guest, .host].contains(first.kind) else { return nil }
-        return uses.first { $0.hasHints && $0.mac == first.mac ?? $0.mac }
+        return uses.first { $0.hasHints && $0.mac == (first.mac ?? $0.mac) }
     }
 }

@@ -107,7 +107,7 @@ extension NetworkSummary {
         let isIPv6 = prefix.contains(":")
         let inhabited = all.filter { $0.usedByGuests != nil && $0.prefix.contains(":") == isIPv6 }
         // Of nested networks with the same guests, the inner one comes later.
-        let usual = inhabited.reversed().max { $0.usedByGuests ?? 0 < $1.usedByGuests ?? 0 }
+        let usual = inhabited.reversed().max { ($0.usedByGuests ?? 0) < ($1.usedByGuests ?? 0) }
         guard usedByGuests == nil, let usual else { return nil }
         let scope =
             usual.routingDomain == "global" ? "" : " --routing-domain \(usual.routingDomain)"
@@ -226,7 +226,7 @@ extension AddressHolder {
             aliases.map { "(also \($0.joined(separator: ", ")))" }, note.map { "\"\($0)\"" },
             link.map { "link \($0)" },
         ]
-        return name.isEmpty && note ?? link == nil
+        return name.isEmpty && (note ?? link) == nil
             ? Wording.nothing : parts.compactMap(\.self).joined(separator: " ")
     }
 

@@ -45,7 +45,7 @@ extension StatusAnswer {
         let codes = problems.filter { $0.isMuted != true }.map(\.code)
         let isEmpty =
             codes.contains(ProblemCode.noDomain.name)
-            || codes.contains(ProblemCode.apiNotConfigured.name) && nameServer?.zones ?? 0 == 0
+            || codes.contains(ProblemCode.apiNotConfigured.name) && (nameServer?.zones ?? 0) == 0
         return isEmpty && providers.isEmpty
     }
 

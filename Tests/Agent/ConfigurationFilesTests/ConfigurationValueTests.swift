@@ -448,7 +448,7 @@ import Testing
     func theSocketsPlace(directory: String, line: String, expected: String?) throws {
         let loaded = try sample.load(line, environment: ["RUNTIME_DIRECTORY": directory])
         #expect(
-            loaded.configuration.control.socket == expected ?? "/run/pipam/control.sock")
+            loaded.configuration.control.socket == (expected ?? "/run/pipam/control.sock"))
     }
 
     @Test func aTopmostDomainIsTheZone() throws {

@@ -106,7 +106,7 @@ import Testing
         #expect(list.report.listed.map(\.line) == listed)
         for length in 0..<text.utf8.count {
             let cut = try? HostList(addressesIn: Array(text.utf8.prefix(length)))
-            #expect(cut?.hosts.count ?? 0 <= wanted.count + listed.count)
+            #expect((cut?.hosts.count ?? 0) <= wanted.count + listed.count)
         }
     }
 

@@ -253,7 +253,7 @@ import Zones
         let zones = try await control.zones.list().zones
         #expect(zones.first { $0.name == "static.test." }?.isStatic == true)
         // The serial is later than that of the file.
-        #expect(zones.first { $0.name == "static.test." }?.serial ?? 0 > 1)
+        #expect((zones.first { $0.name == "static.test." }?.serial ?? 0) > 1)
         let again = try await control.zoneEdits.importFile(.init(text: text(file)))
         #expect(again.outcome == .unchanged)
         let more = try await control.zoneEdits.importFile(

@@ -140,7 +140,7 @@ import Threads
         try await removeRow(AllocationStep.forget, number)
         let isBack = try await isReserved
         #expect(isBack)
-        #expect(await server.own ?? number != number)
+        #expect(await (server.own ?? number) != number)
     }
 
     /// Adds an entry with a row, and removes both. Its allocation stays, since `undo` needs it.

@@ -247,7 +247,7 @@ import Testing
             let mended = HistoryFiles(directory: path, keptSeconds: 86_400)
             #expect([1, 2].contains(mended.seen), "\(cut)")
             let left = HistoryReader(segments: mended.segments, query: HistoryQuery(), subject: nil)
-            #expect(left.read().items.allSatisfy { $0.index <= mended.seen ?? 0 })
+            #expect(left.read().items.allSatisfy { $0.index <= (mended.seen ?? 0) })
         }
     }
 

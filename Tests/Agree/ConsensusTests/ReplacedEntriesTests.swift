@@ -54,7 +54,7 @@ import Testing
             _ = try log.load()
             try log.append(write.entries, state: write.state, mustSync: write.mustSync)
             for entry in write.entries {
-                hasLowerTerm = hasLowerTerm || entry.term < terms[entry.index] ?? 0
+                hasLowerTerm = hasLowerTerm || entry.term < (terms[entry.index] ?? 0)
                 terms[entry.index] = entry.term
             }
         }

@@ -52,7 +52,7 @@ import Testing
                 seen.change { $0.isHoldingSnapshots = true }
                 async let isSent = network.sendSnapshot(
                     to: nodes[1].replica, message: [7], descriptor: descriptor, path: path)
-                try await seen.wait { $0.snapshots.first?.octets.count ?? 0 > 0 }
+                try await seen.wait { ($0.snapshots.first?.octets.count ?? 0) > 0 }
                 network.send([message([1], to: nodes[1].replica, .heartbeat)])
                 try await nodes[1].handler.wait(for: [1], from: nodes[0].replica)
                 #expect(seen.read { $0.snapshots.first?.message } == nil)

@@ -75,7 +75,7 @@ import Testing
     func dataAreReadAndWrittenBack(_ index: Int) throws {
         let sample = Self.samples[index]
         let data = try read(sample.type, sample.text)
-        #expect(try written(sample.type, data) == sample.written ?? sample.text)
+        #expect(try written(sample.type, data) == (sample.written ?? sample.text))
         for length in 0..<data.count {
             // A truncated record is written in the generic form (RFC 3597), which reads as the same
             // octets.

@@ -198,7 +198,7 @@ import Testing
 
     /// Returns when a request has reached the server.
     private func arrival(at server: TestServer) async throws {
-        while try await server.command(#"{"do": "requests"}"#)["count"]?.integer ?? 0 == 0 {
+        while try await (server.command(#"{"do": "requests"}"#)["count"]?.integer ?? 0) == 0 {
             try await Task.sleep(for: .milliseconds(20))
         }
     }

@@ -22,7 +22,7 @@ import Testing
         if let expected {
             #expect(try Self.elements(text) == expected)
         } else {
-            #expect((try? Self.elements(text)) ?? nil == nil)
+            #expect(((try? Self.elements(text)) ?? nil) == nil)
         }
     }
 

@@ -120,7 +120,7 @@ extension PowerDNSServer {
     private static func sorted(_ set: JSONValue) -> JSONValue {
         guard var members = set.members, let records = set["records"]?.elements else { return set }
         members["records"] = .array(
-            records.sorted { $0["content"]?.text ?? "" < $1["content"]?.text ?? "" })
+            records.sorted { ($0["content"]?.text ?? "") < ($1["content"]?.text ?? "") })
         return .object(members)
     }
 

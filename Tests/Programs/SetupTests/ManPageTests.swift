@@ -50,7 +50,7 @@ import Testing
         let items = arguments.flatMap { argument -> [String] in
             // --web and --no-web have one description.
             let pair = arguments.filter { $0.kind == "flag" && $0.abstract == argument.abstract }
-            guard pair.first ?? argument == argument else { return [] }
+            guard (pair.first ?? argument) == argument else { return [] }
             let usage = pair.count > 1 ? pair.map(\.usage).joined(separator: " | ") : argument.usage
             let notes = [
                 argument.allValues.map { "One of \($0.joined(separator: ", "))." },

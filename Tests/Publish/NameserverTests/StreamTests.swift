@@ -108,7 +108,7 @@ struct RFC7766 {
             let query = framed(TestQuery("big.example.com", .txt).wire)
             try stream.send((0..<1_000).flatMap { _ in query })
             for _ in 0..<1_000 {
-                #expect(try stream.receive()?.count ?? 0 > 200 * 250)
+                #expect(try (stream.receive()?.count ?? 0) > 200 * 250)
             }
         }
     }
@@ -126,11 +126,11 @@ struct RFC7766 {
             let query = framed(TestQuery("big.example.com", .txt).wire)
             for _ in 0..<20 { try stream.send((0..<100).flatMap { _ in query }) }
             // The connection closes soon after the first answers, however late these come.
-            while server.statistics.codes[.noError] ?? 0 == 0 {
+            while (server.statistics.codes[.noError] ?? 0) == 0 {
                 try await Task.sleep(for: .milliseconds(20))
             }
             try await Task.sleep(for: .seconds(1))
-            #expect(server.statistics.codes[.noError] ?? 0 < 1_000)
+            #expect((server.statistics.codes[.noError] ?? 0) < 1_000)
         }
     }
 }

@@ -48,7 +48,7 @@ import Testing
         }
         for only in [[101], [102], [103], nil] {
             let plan = try await rig.plan(only: only)
-            #expect(plan.conflicts.count == only?.count ?? 3, "\(plan.conflicts)")
+            #expect(plan.conflicts.count == (only?.count ?? 3), "\(plan.conflicts)")
             #expect(plan.conflicts.allSatisfy(\.isAdoptable) && plan.steps.isEmpty)
         }
         try await rig.run(.adopt)

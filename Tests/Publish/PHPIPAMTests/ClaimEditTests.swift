@@ -61,7 +61,7 @@ import Testing
             let left = try await rig.row(host)
             #expect(kept.map(\.reason) == (isEdited ? ["somebody set description"] : []), "\(row)")
             #expect((left != nil) == isEdited, "\(row)")
-            #expect(left?[markField]?.text ?? "" == "")
+            #expect((left?[markField]?.text ?? "") == "")
         }
     }
 
@@ -121,7 +121,7 @@ import Testing
             #expect(kept.first?.reason == edit.reason)
             let left = try await rig.row(host)
             #expect((left != nil) == (edit.reason != nil), "\(edit)")
-            if let left { #expect(left[edit.field]?.text ?? "" == edit.value.text, "\(edit)") }
+            if let left { #expect((left[edit.field]?.text ?? "") == edit.value.text, "\(edit)") }
         }
     }
 

@@ -61,7 +61,7 @@ import Testing
         var rig = try await rig()
         rig.guests[rig.id(102)] = nil
         try await rig.run()
-        #expect(try await rig.row(102)?["mac"]?.text ?? "" == "")
+        #expect(try await (rig.row(102)?["mac"]?.text ?? "") == "")
         if let formerMAC { try await rig.edit(102, ["mac": .string(formerMAC)]) }
         try rig.add(120, "web102", host: 102)
         #expect(try await rig.run(.adopt).map(\.action) == [.adopt])

@@ -31,7 +31,7 @@ import Testing
             #expect(try rig.status(name, "PTR") == "NOERROR")
         }
         #expect(try rig.status("1.20.10.in-addr.arpa", "PTR") == "NXDOMAIN")
-        #expect(try await rig.server.counts().requests["PUT"] ?? 0 == requests)
+        #expect(try await (rig.server.counts().requests["PUT"] ?? 0) == requests)
         // The settings of the zone belong to its owner.
         #expect(try await rig.server.call(.get, "/zones/\(Self.zone)/metadata").body == before)
         // These names disappear with the last PTR record.

@@ -97,7 +97,7 @@ import Testing
         for _ in 0..<4 {
             let error = await #expect(throws: ProviderError.self) { try await rig.cycle(desired) }
             #expect(error?.isTransient == true)
-            #expect(try await rig.server.counts().requests["PATCH"] ?? 0 <= 15)
+            #expect(try await (rig.server.counts().requests["PATCH"] ?? 0) <= 15)
         }
         try await rig.server.fault(#""kind": "pass""#)
         #expect(try await rig.cycle(desired).refused.isEmpty)

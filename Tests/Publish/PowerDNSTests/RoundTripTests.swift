@@ -69,7 +69,7 @@ import Testing
             _ = try await rig.server.counts()
             #expect(try await rig.cycle(desired).refused.isEmpty)
             // There are two requests if the first one showed that the server keeps no comments.
-            #expect(try await rig.server.counts().requests["PATCH"] ?? 0 <= 2)
+            #expect(try await (rig.server.counts().requests["PATCH"] ?? 0) <= 2)
             let records = try await rig.transfer().filter { !$0.contains("_pipam.") }
             #expect(records == Sample.lines(desired))
             #expect(try await rig.cycle(desired).isSettled)

@@ -60,7 +60,7 @@ import Zones
             var zone = zone
             try secondary.start()
             try await Self.expectSame(secondary, as: primary, at: zone.serial.number)
-            #expect(server.transferStatistics.events[.wholeZone] ?? 0 >= 1)
+            #expect((server.transferStatistics.events[.wholeZone] ?? 0) >= 1)
             for number in 0..<Self.changes {
                 try primary.publish(Self.step(&zone, number), of: zone)
                 // The secondary is compared after every sixth change, and may fetch several at

@@ -77,7 +77,7 @@ import Zones
             let log = secondary.log.suffix(3_000)
             // Each comparison adds a transfer of the whole zone.
             #expect(
-                server.transferStatistics.events[.wholeZone] ?? 0 <= 2 + UInt64(Self.steps) + 1,
+                (server.transferStatistics.events[.wholeZone] ?? 0) <= 2 + UInt64(Self.steps) + 1,
                 "\(log)")
             #expect((server.transferStatistics.events[.changes] ?? 0) >= UInt64(Self.steps) - 1)
             #expect(server.transferStatistics.events[.refused] == 0)

@@ -85,7 +85,7 @@ package struct SimulationRun {
             guard let life = node.life else { return false }
             return life.state.index == status.commit && life.queue.isEmpty
                 && life.submissions.count == 0
-                && (life.state.cluster == nil || life.state.level >= life.state.commonLevel ?? 0)
+                && (life.state.cluster == nil || life.state.level >= (life.state.commonLevel ?? 0))
         }
     }
 

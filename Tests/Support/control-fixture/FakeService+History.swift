@@ -20,7 +20,7 @@ extension FakeService {
                         after: .init(name: "web1", host: "pve2")), "guest 101",
                     from: ["web1 on pve1"], to: ["web1 on pve2"],
                     guest: 101),
-            ].filter { $0.index > query.after ?? 0 },
+            ].filter { $0.index > (query.after ?? 0) },
             begins: time - 86_400, gaps: [HistoryGap(after: 7, until: 9, time: time - 3_600)],
             hosts: ["pve3"])
     }

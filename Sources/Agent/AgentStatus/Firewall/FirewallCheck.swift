@@ -43,7 +43,7 @@ package struct FirewallCheck {
         }
         return check.problems(
             at: FirewallPort.all(configuration, parts, own: check.host.addresses),
-            isAlone: peers.isEmpty && ProxmoxFileSystem.hosts()?.count ?? 0 < 2)
+            isAlone: peers.isEmpty && (ProxmoxFileSystem.hosts()?.count ?? 0) < 2)
     }
 
     /// The check with this host's files and routes; `nil` if the firewall is off.

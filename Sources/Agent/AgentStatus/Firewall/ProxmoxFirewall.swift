@@ -81,7 +81,7 @@ struct ProxmoxFirewall {
             let matched = others?.intersection(undecided) ?? undecided
             if rule.action == "ACCEPT", !matched.isEmpty {
                 verdict.possible.formUnion(matched)
-                if rule.options["dport"] ?? rule.macro != nil { verdict.isDeliberate = true }
+                if (rule.options["dport"] ?? rule.macro) != nil { verdict.isDeliberate = true }
             }
             guard others != nil, isLocal != nil, rule.options["sport"] == nil else { continue }
             undecided.subtract(matched)
@@ -108,7 +108,7 @@ struct ProxmoxFirewall {
     /// The rules for the flow's direction, interface and port, with groups replaced by theirs.
     private func rules(in file: FirewallFile, for flow: Flow) -> [FirewallFile.Rule] {
         let names = [flow.transport, flow.transport == "tcp" ? "6" : "17"]
-        return file.rules.filter { $0.options["i"] ?? flow.interface == flow.interface }
+        return file.rules.filter { ($0.options["i"] ?? flow.interface) == flow.interface }
             .flatMap { $0.kind == "group" ? cluster.groups[$0.action.lowercased()] ?? [] : [$0] }
             .filter { rule in
                 guard rule.kind == (flow.isInbound ? "in" : "out"),

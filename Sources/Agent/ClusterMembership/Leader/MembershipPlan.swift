@@ -21,7 +21,7 @@ struct MembershipPlan: Sendable {
         /// Whether it could vote at once, and is going to stay.
         var isReady: Bool { silence == nil && isCaughtUp && successor == nil }
 
-        fileprivate var isLost: Bool { silence ?? .zero >= MembershipPlan.timeout }
+        fileprivate var isLost: Bool { (silence ?? .zero) >= MembershipPlan.timeout }
     }
 
     /// One change, with the replica that it is about.

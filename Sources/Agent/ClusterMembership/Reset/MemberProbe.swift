@@ -17,7 +17,7 @@ struct MemberProbe: Sendable {
     init?(_ identity: NodeIdentity, _ configuration: Configuration, nowSeconds: Int64) {
         let directory = configuration.dataDirectory
         guard let cluster = identity.cluster, let replica = ReplicaID(identity.replica.number),
-            CredentialFiles.readable(inDirectory: directory)?.expirySeconds ?? 0 > nowSeconds,
+            (CredentialFiles.readable(inDirectory: directory)?.expirySeconds ?? 0) > nowSeconds,
             let network = try? PeerNetwork(
                 settings: PeerSettings(
                     cluster: "\(cluster)", identity: identity.uri(in: cluster), replica: replica,

@@ -208,7 +208,7 @@ package final class ClusterRuntime: Sendable {
     package var isUnanswered: Bool {
         guard let view = start.view, view.bootstrapNode != identity.node else { return false }
         return restoration.isOpen && !loading.isOpen
-            && joinReply?.state ?? .leaderless == .leaderless
+            && (joinReply?.state ?? .leaderless) == .leaderless
     }
 
     /// Continues the start after this host got what it needs to join a cluster.

@@ -106,7 +106,7 @@ package final class SettingsProposer: Sendable {
             }
             if !state.withLock({ $0.isKept }) { keeping.withLock { _ in keep(loaded) } }
             let sight = loaded.shared?.file.read()
-            if failed == nil || failed?.sight != sight || .now >= failed?.retryAt ?? .now {
+            if failed == nil || failed?.sight != sight || .now >= (failed?.retryAt ?? .now) {
                 do {
                     try await adopt(sight, applying: apply)
                     reported = ""

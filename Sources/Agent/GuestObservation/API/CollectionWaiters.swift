@@ -37,7 +37,7 @@ struct CollectionWaiters {
     /// Whether the callers can be resumed after a full collection: the scope is unchanged, and the
     /// guests have answered or timed out.
     func isSatisfied(in present: CollectionScope) -> Bool {
-        !needsRepeat(in: present) && (!awaitsGuests || deadline ?? .now <= .now)
+        !needsRepeat(in: present) && (!awaitsGuests || (deadline ?? .now) <= .now)
     }
 
     mutating func answer(_ outcome: CollectionRequests.Outcome) {

@@ -72,7 +72,7 @@ struct PollSchedule {
         isQuiet: Bool = false, isListLeft: () -> Bool
     ) -> CollectionDepth {
         defer { self.scope = scope }
-        let isFullDue = now >= nextRecheck ?? (isQuiet ? nextFull + Self.quietPause : nextFull)
+        let isFullDue = now >= (nextRecheck ?? (isQuiet ? nextFull + Self.quietPause : nextFull))
         if fullBegan == nil, isFullDue || isAskedFor || missesGuests {
             fullBegan = now
             lastFull = now

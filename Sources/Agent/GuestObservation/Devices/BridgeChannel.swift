@@ -100,7 +100,7 @@ final class BridgeChannel: Sendable {
         guard case .heard(let heard) = frame else { return false }
         values.withLock { values in
             for (bridge, sightings) in heard
-            where values.heard[bridge]?.count ?? 0 < Self.sightingLimit {
+            where (values.heard[bridge]?.count ?? 0) < Self.sightingLimit {
                 values.heard[bridge, default: []].formUnion(sightings)
             }
         }

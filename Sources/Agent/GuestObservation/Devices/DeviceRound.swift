@@ -28,9 +28,11 @@ struct DeviceRound: Sendable {
         while true {
             let asked = Set(sent.keys.map(\.address))
             let displaced = neighbours.subtracting(self.neighbours())
-                .filter { asked.contains($0.address) && sent[$0] ?? 0 <= Self.attempts }
+                .filter { asked.contains($0.address) && (sent[$0] ?? 0) <= Self.attempts }
             let open = displaced.union(
-                questions(answers).filter { !answers.contains($0) && sent[$0] ?? 0 < Self.attempts }
+                questions(answers).filter {
+                    !answers.contains($0) && (sent[$0] ?? 0) < Self.attempts
+                }
             )
             let ordered =
                 open.intersection(neighbours).sorted() + open.subtracting(neighbours).sorted()

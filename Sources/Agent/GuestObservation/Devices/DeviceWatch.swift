@@ -101,7 +101,7 @@ package actor DeviceWatch {
                 + uses.findingsOfGuests(in: state, atSeconds: now)
         }
         for var found in resolved(findings)
-        where pending[found.pool]?.count ?? 0 < DeviceReport.deviceLimit {
+        where (pending[found.pool]?.count ?? 0) < DeviceReport.deviceLimit {
             // A host that hears only its VMs' ports looks for no duplicates.
             if !onBridges { found.device.conflict = nil }
             pending[found.pool, default: [:]][found.device.key] = found.device

@@ -60,7 +60,7 @@ struct DuplicateSchedule: Sendable {
         }
         // A host that has not found it may be on another wire, and would end a true notice.
         let age = min(waited, now - min(now, confirmed))
-        return suspect.askers.count == 1 || last?.present.count ?? 0 > 1
+        return suspect.askers.count == 1 || (last?.present.count ?? 0) > 1
             ? isChanged || age >= Self.renewalSeconds.finder : age >= Self.renewalSeconds.others
     }
 

@@ -60,8 +60,8 @@ struct SightingSchedule: Sendable {
 
     /// The inquiries to make now.
     func due(atSeconds now: UInt64) -> [SightingInquiry] {
-        guard nextSeconds ?? .max <= now else { return [] }
-        return SightingInquiry.all(among: all) { entries[Key($0)]?.dueSeconds ?? .max <= now }
+        guard (nextSeconds ?? .max) <= now else { return [] }
+        return SightingInquiry.all(among: all) { (entries[Key($0)]?.dueSeconds ?? .max) <= now }
     }
 
     /// Records an inquiry that is over.

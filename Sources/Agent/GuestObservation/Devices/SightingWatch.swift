@@ -59,7 +59,7 @@ actor SightingWatch {
             index = changed.0
             schedule.update(changed.1)
         }
-        if schedule.nextSeconds ?? .max <= now { signal.send() }
+        if (schedule.nextSeconds ?? .max) <= now { signal.send() }
     }
 
     /// Asks again for the sightings that missed a step of a scan, behind the guests of all hosts.

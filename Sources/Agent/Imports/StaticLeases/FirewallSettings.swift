@@ -32,7 +32,7 @@ enum FirewallSettings {
         }
         guard let known else { return false }
         // Markdown may begin with a comment or with HTML, and mention such a tag in its text.
-        let hasText = pieces[...known].contains { $0.last { !$0.isWhitespace } ?? ">" != ">" }
+        let hasText = pieces[...known].contains { ($0.last { !$0.isWhitespace } ?? ">") != ">" }
         return !hasText || !TableEvidence.hasHeader(RecordList.lines(of: octets))
     }
 

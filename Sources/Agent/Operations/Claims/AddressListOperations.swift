@@ -36,7 +36,7 @@ struct AddressListOperations: Sendable {
         if owner == nil {
             answer.addresses = state.usedAddresses { address in
                 subnet?.contains(address.address) ?? true
-                    && address.routingDomain == domain ?? address.routingDomain
+                    && address.routingDomain == (domain ?? address.routingDomain)
             }.map { hints.adding(to: AddressRow($0, among: conflicts)) }
         }
         return select(

@@ -39,7 +39,7 @@ extension ClaimOperations {
         var answer = granted
         answer.namesake = await namesake(of: request)
         // The guest with the request's VMID has a warning of its own.
-        if let namesake = answer.namesake, request.guest?.vmid ?? 0 != namesake.vmid {
+        if let namesake = answer.namesake, (request.guest?.vmid ?? 0) != namesake.vmid {
             answer.warning = namesake.warning + (answer.warning.map { "; \($0)" } ?? "")
         }
         return answer

@@ -156,7 +156,7 @@ struct EntryImport {
             drafts[place].hasListedMAC = true
             return
         }
-        guard mac == nil || mac != drafts[place].entry.mac ?? drafts[place].holder?.interface?.mac
+        guard mac == nil || mac != (drafts[place].entry.mac ?? drafts[place].holder?.interface?.mac)
         else { return }
         drafts[place].notes.append((host.line, host.mac))
         guard mac == nil || hasOther else { return }

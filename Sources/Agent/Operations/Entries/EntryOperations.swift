@@ -246,7 +246,7 @@ struct EntryOperations: Sendable {
 extension OwnEntry {
     /// Whether `other` keeps the name, MAC address, note and link that this entry has.
     fileprivate func isKept(in other: OwnEntry) -> Bool {
-        name ?? other.name == other.name && mac ?? other.mac == other.mac
+        (name ?? other.name) == other.name && (mac ?? other.mac) == other.mac
             && (note.isEmpty || note == other.note) && (link == nil || link == other.link)
     }
 }

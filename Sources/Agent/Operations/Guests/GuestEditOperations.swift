@@ -26,7 +26,8 @@ struct GuestEditOperations: Sendable {
     private static func planSet(_ request: GuestSetRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<EditAnswer>
     {
-        guard request.name ?? request.link != nil || !(request.aliases + request.addresses).isEmpty
+        guard
+            (request.name ?? request.link) != nil || !(request.aliases + request.addresses).isEmpty
         else {
             throw .invalid("no change was given", remedy: "give a name, an alias or an address")
         }
@@ -56,7 +57,7 @@ struct GuestEditOperations: Sendable {
             }
             let kept = present.first {
                 request.hasAllAddresses && $0.address.address == IPAddress(text)
-                    && request.interface ?? $0.interface == $0.interface
+                    && (request.interface ?? $0.interface) == $0.interface
             }
             let address =
                 if let kept { kept } else {
@@ -184,7 +185,7 @@ struct GuestEditOperations: Sendable {
             return try PlannedEdit(.forget(guests(ofFormer: host, request.vmid, state)), in: state)
         }
         let missing = state.guests.filter { id, entry in
-            entry.isMissing && request.vmid ?? id.vmid == id.vmid
+            entry.isMissing && (request.vmid ?? id.vmid) == id.vmid
         }
         if let vmid = request.vmid, missing.isEmpty {
             throw .notFound(
@@ -211,7 +212,7 @@ struct GuestEditOperations: Sendable {
                 "a member is too old to forget a host's guests",
                 remedy: "upgrade all hosts to 0.8.0")
         }
-        let ids = state.guests.filter { $1.guest.node == host && vmid ?? $0.vmid == $0.vmid }.keys
+        let ids = state.guests.filter { $1.guest.node == host && (vmid ?? $0.vmid) == $0.vmid }.keys
         guard !ids.isEmpty else {
             throw .notFound(
                 "pipam knows no such guest of a host \(host)",
@@ -256,7 +257,7 @@ extension ReplicatedState {
         _ text: String, on key: String?, of guest: Guest
     ) throws(ControlError) -> GuestOverrides.Address {
         let (address, length) = try IPAddress.checked(text)
-        let own = guest.interfaces.filter { !$0.isOtherNIC && key ?? $0.key == $0.key }
+        let own = guest.interfaces.filter { !$0.isOtherNIC && (key ?? $0.key) == $0.key }
         let networks = networks.all().filter {
             $0.network.prefix.contains(address) && $0.network.prefix.isOneNetwork
         }

@@ -134,7 +134,7 @@ extension HistorySubject {
 extension HistoryAnswer {
     /// Whether the answer covers the query, so that other members could add nothing.
     fileprivate func isComplete(for query: HistoryQuery) -> Bool {
-        let reachesBack = begins.map { query.since ?? 0 >= $0 } ?? true
+        let reachesBack = begins.map { (query.since ?? 0) >= $0 } ?? true
         return gaps.isEmpty && (reachesBack || isCut)
     }
 

@@ -144,7 +144,7 @@ extension Claim {
     package var shownKey: String? {
         guard let caller = RemoteCaller.current else { return key.text }
         if case .id = key, user == nil { return nil }
-        return user ?? caller.user.name == caller.user.name ? key.text : nil
+        return (user ?? caller.user.name) == caller.user.name ? key.text : nil
     }
 
     /// How long the claim lasts and who made it, as a phrase for the user.

@@ -13,7 +13,7 @@ extension NetworkEdit {
     /// - `old`: its prefix so far; `nil` for `network add`, which takes nothing from a mapping.
     func settleNames(of new: inout AddedNetwork, formerly old: ClaimPool?) throws(ControlError) {
         let pool = new.network.pool
-        guard request.decidesNames || pool != old ?? pool else { return }
+        guard request.decidesNames || pool != (old ?? pool) else { return }
         if let old, pool != old, new.replacedPrefix == nil { try carryNames(to: &new, from: old) }
         let known = networks.stated(pool)
         let own = ((known.mapping == nil ? [] : [pool]) + new.replacedPools).compactMap(

@@ -38,7 +38,7 @@ struct NetworkEdit {
             new.network.routingDomain = state.sdn.layout.routingDomain(of: new.network)
         }
         let amendment = networks.stated(new.network.pool).command.flatMap {
-            $0.network.isAmendment && $0.network.name ?? request.network == request.network
+            $0.network.isAmendment && ($0.network.name ?? request.network) == request.network
                 ? $0 : nil
         }
         if let amendment {
@@ -131,7 +131,7 @@ struct NetworkEdit {
             return all.firstIndex { $0.name == request.network }
         }
         let same = all.indices.filter { all[$0].prefix == prefix }
-        return same.first { all[$0].routingDomain == domain ?? .global }
+        return same.first { all[$0].routingDomain == (domain ?? .global) }
             ?? (domain == nil && request.allowUnknown != true && same.count == 1 ? same.first : nil)
     }
 

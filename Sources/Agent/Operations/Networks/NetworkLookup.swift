@@ -11,7 +11,7 @@ extension ClaimPool {
             return
         }
         guard let pool = state.networks.pool(named: text),
-            routingDomain ?? pool.routingDomain == pool.routingDomain
+            (routingDomain ?? pool.routingDomain) == pool.routingDomain
         else {
             throw .notFound(
                 "no network is named \(text)",

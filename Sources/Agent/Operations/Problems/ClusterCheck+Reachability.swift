@@ -35,7 +35,7 @@ extension ClusterCheck {
     /// The servers that listen at an address which the host no longer has. Unlike the name server,
     /// they move only with a restart.
     func lostAddressProblems(_ facts: ClusterFacts) -> [Problem] {
-        let isAlone = facts.list.count < 2 && ProxmoxFileSystem.hosts()?.count ?? 0 < 2
+        let isAlone = facts.list.count < 2 && (ProxmoxFileSystem.hosts()?.count ?? 0) < 2
         let members = isAlone ? nil : cluster?.listeningEndpoints.withLock { $0 }
         let servers: [(ProblemCode, String, String, [String]?)] = [
             (.memberPortClosed, "the other members", "cluster", members),

@@ -215,7 +215,8 @@ struct HearingProblems {
 
     /// Whether the address is known only from ARP replies, for less than `listeningSeconds`.
     private func isFresh(_ heard: HeardAddress) -> Bool {
-        heard.evidence == .reply && nowSeconds ?? .max < heard.sinceSeconds &+ Self.listeningSeconds
+        heard.evidence == .reply
+            && (nowSeconds ?? .max) < heard.sinceSeconds &+ Self.listeningSeconds
     }
 
     private func remedies(for refused: RefusedAddress, of guest: Guest, setting: ShellCommand?)

@@ -135,7 +135,7 @@ extension RecordRemoveRequest {
         var found: [String: [RecordSet]] = [:]
         for keyed in state.zones.provisioned.keyed.byName[place.name] ?? [] {
             let set = keyed.records
-            guard type ?? set.key.type == set.key.type else { continue }
+            guard (type ?? set.key.type) == set.key.type else { continue }
             if data.isEmpty {
                 found[keyed.keyName, default: []].append(set)
             } else if let one = try RecordOperations.record(of: self, in: set, of: place.apex) {

@@ -53,7 +53,7 @@ extension PlannedEdit<RecordChangeAnswer> {
         for change in edit.changes { try Self.check(change, in: edit.zone, state) }
         let changesComment = edit.changes.contains { change in
             let note = state.staticNote(of: state.zones.place(of: change.key, in: edit.zone))
-            return change.set != nil && note?.comment ?? "" != change.comment
+            return change.set != nil && (note?.comment ?? "") != change.comment
         }
         let remarks = edit.takesNames ? [] : edit.changes.compactMap { RecordRemark($0.set, state) }
         if review.isEmpty && !changesComment || !remarks.isEmpty {

@@ -111,7 +111,7 @@ struct SigningOperations: Sendable {
             return (policy, signed.keys)
         }
         let confirmed = answer.zones.flatMap(\.keys).filter { $0.parentSince != nil }
-        let tag = confirmed.max { $0.parentSince ?? 0 < $1.parentSince ?? 0 }?.tag
+        let tag = confirmed.max { ($0.parentSince ?? 0) < ($1.parentSince ?? 0) }?.tag
         answer.warnings = [
             "the zone keeps its keys and options; the parent zone was asked to remove its DS "
                 + "record: check that it still has "

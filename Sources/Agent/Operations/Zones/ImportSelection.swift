@@ -37,7 +37,7 @@ struct ImportSelection {
         let present =
             isNew ? state.staticSets(movingTo: file.apex) : state.staticSets(in: file.apex)
         let rivals = present.filter { set in
-            [.cname, .dname].contains(set.key.type) && sets[set.key]?.data ?? set.data != set.data
+            [.cname, .dname].contains(set.key.type) && (sets[set.key]?.data ?? set.data) != set.data
         }
         skipWithWarning(rivals.map(\.key), file) {
             """

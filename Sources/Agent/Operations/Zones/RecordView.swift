@@ -64,7 +64,7 @@ struct RecordView {
         for key in keys {
             for state in self.states(of: key) {
                 if state.state != .inStep { counts[state.provider, default: 0] += 1 }
-                if first[state.provider]?.state ?? .inStep == .inStep {
+                if (first[state.provider]?.state ?? .inStep) == .inStep {
                     first[state.provider] = state
                 }
             }

@@ -32,7 +32,7 @@ package struct HostReset {
         let node = files.identity?.node
         hasState =
             FileContent.exists("\(files.data.path)/log")
-            && MemberRoster.read(in: files.data)?.members.contains { node ?? $0.node == $0.node }
+            && MemberRoster.read(in: files.data)?.members.contains { (node ?? $0.node) == $0.node }
                 != false
         let survey = await ResetSurvey(files, configuration, nowSeconds: now)
         plan = try ResetPlan(survey, isAlone: isAlone, areOthersLost: areOthersLost)

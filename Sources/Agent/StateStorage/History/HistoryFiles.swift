@@ -52,7 +52,7 @@ package struct HistoryFiles {
         lines.forEachFromTheEnd { line, start in
             guard let line = HistoryLine(line) else { return true }
             let isItem = if case .item = line { true } else { false }
-            guard isItem, line.index == last ?? line.index else {
+            guard isItem, line.index == (last ?? line.index) else {
                 if last == nil { last = line.index } else { before = line.index }
                 return false
             }

@@ -137,7 +137,7 @@ package struct HistoryReader: Sendable {
             guard isPossible, let line = HistoryLine(line) else { return true }
             switch line {
             case .item(let item): if isWanted(item) { found.items.append(item) }
-            case .gap(let gap): if gap.time >= query.since ?? 0 { found.gaps.append(gap) }
+            case .gap(let gap): if gap.time >= (query.since ?? 0) { found.gaps.append(gap) }
             case .seen: break
             }
             return found.items.count <= query.limit
@@ -166,7 +166,7 @@ package struct HistoryReader: Sendable {
 
     private func isWanted(_ item: HistoryItem) -> Bool {
         if let after = query.after, item.index <= after { return false }
-        return item.time >= query.since ?? 0 && subject?.matches(item) ?? true
+        return item.time >= (query.since ?? 0) && subject?.matches(item) ?? true
             && !item.isInterimClaim
     }
 

@@ -16,7 +16,7 @@ struct HistoryRecorder: Sendable {
     func contexts(
         of proposal: Proposal, at index: UInt64, in state: ReplicatedState
     ) -> [CommandContext]? {
-        guard index > seen ?? 0 else { return nil }
+        guard index > (seen ?? 0) else { return nil }
         return proposal.commands.map { CommandContext($0, in: state) }
     }
 
@@ -29,7 +29,7 @@ struct HistoryRecorder: Sendable {
             if case .found = $0.command.body { true } else { false }
         }
         let before = isFoundation ? 0 : applied.index - 1
-        guard let contexts, begin(state, at: before), applied.index > seen ?? 0 else { return }
+        guard let contexts, begin(state, at: before), applied.index > (seen ?? 0) else { return }
         seen = applied.index
         // A repeated proposal has no steps.
         guard applied.steps.count == contexts.count else { return }
@@ -47,7 +47,7 @@ struct HistoryRecorder: Sendable {
         _ change: MembershipChange, _ effect: MembershipEffect, in state: ReplicatedState
     ) {
         guard let step = MembershipStep(change, effect, index: state.index),
-            begin(state, at: state.index - 1), state.index > seen ?? 0
+            begin(state, at: state.index - 1), state.index > (seen ?? 0)
         else { return }
         seen = state.index
         log.put(.members(step))

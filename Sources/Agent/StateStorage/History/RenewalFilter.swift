@@ -33,7 +33,7 @@ struct RenewalFilter: Sendable {
     /// Removes the items of all log entries that need not wait; without a time, all items.
     mutating func takeDue(at now: ContinuousClock.Instant?) -> [HistoryItem] {
         let first = now.flatMap { now in
-            waiting.suffix(Self.limit).first { $0.deadline ?? now > now }
+            waiting.suffix(Self.limit).first { ($0.deadline ?? now) > now }
         }
         let due = waiting.prefix { $0.item.index != first?.item.index }.map(\.item)
         waiting.removeFirst(due.count)

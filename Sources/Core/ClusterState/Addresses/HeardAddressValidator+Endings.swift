@@ -107,7 +107,7 @@ extension HeardAddressValidator {
     /// ignored.
     package func device(at address: ScopedAddress, afterStopOf guest: Guest) -> Device? {
         state.devices.at(address).first { device in
-            device.lastSeconds >= guest.stoppedAtSeconds ?? .max
+            device.lastSeconds >= (guest.stoppedAtSeconds ?? .max)
                 && !state.isGuests(device.mac, at: address)
                 && (!device.isReply || !state.devices.isElsewhere(device.mac, than: address))
         }

@@ -135,7 +135,7 @@ package struct HeardAddressValidator {
         let found = InterfaceAddress(
             heard.address, prefixLength: heard.prefixLength ?? known ?? usual)
         guard rules.weighsEvidence, found.map(AddressClass.isNetworkOrBroadcast) == true,
-            heard.prefixLength ?? prefixLength(of: heard.address, on: interface) == nil
+            (heard.prefixLength ?? prefixLength(of: heard.address, on: interface)) == nil
         else { return found }
         return InterfaceAddress(heard.address, prefixLength: 32)
     }

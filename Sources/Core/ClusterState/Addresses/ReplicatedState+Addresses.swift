@@ -69,7 +69,7 @@ extension ReplicatedState {
             if let claim { endIfTakenFromMissingGuest(claim) }
             settleEndedClaim(on: address)
             let kept = macAddresses(keeping: address)
-            let isKeptAnew = kept != zones.keptPointers[address] ?? []
+            let isKeptAnew = kept != (zones.keptPointers[address] ?? [])
             zones.keepPointer(of: address, for: kept)
             let users = guestAddresses[address]
             let mayPass = users.count > 1 || isKeptAnew || guestAddresses.left.contains(address)

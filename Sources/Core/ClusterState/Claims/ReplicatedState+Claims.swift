@@ -58,7 +58,7 @@ extension ReplicatedState {
         guard claimTable.claims.count < ClaimTable.limit else {
             return .claimsFull(limit: ClaimTable.limit)
         }
-        guard let user = request.user, claimTable.userCounts[user] ?? 0 >= Claim.userLimit else {
+        guard let user = request.user, (claimTable.userCounts[user] ?? 0) >= Claim.userLimit else {
             return nil
         }
         return .claimsFull(limit: Claim.userLimit, user: user)

@@ -42,7 +42,7 @@ extension ReplicatedState {
     mutating func releaseExpired(by settlement: ClaimSettlement) -> Bool {
         guard rules.remembersReleases, settlement.action == .release,
             var ended = endedClaim(of: settlement.key, in: settlement.pool), !ended.isReleased,
-            settlement.grantedAtIndex ?? ended.grantedAtIndex == ended.grantedAtIndex
+            (settlement.grantedAtIndex ?? ended.grantedAtIndex) == ended.grantedAtIndex
         else { return false }
         ended.isReleased = true
         endedClaims.put(ended)

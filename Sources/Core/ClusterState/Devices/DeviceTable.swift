@@ -160,7 +160,7 @@ package struct DeviceTable: Sendable {
     }
 
     func isChange(_ report: DeviceReport, _ rules: DerivationRules, atSeconds now: UInt64) -> Bool {
-        recording(report, rules, atSeconds: now) != networks[report.pool] ?? NetworkDevices()
+        recording(report, rules, atSeconds: now) != (networks[report.pool] ?? NetworkDevices())
     }
 
     // MARK: Changes

@@ -125,7 +125,7 @@ struct NetworkDevices: Equatable, Sendable {
         let due = known.conflict.map {
             $0.seconds.adding($0.isOver ? Device.hearingDelaySeconds : conflictStepSeconds)
         }
-        if wasAsked || conflict.seconds > due ?? 0 { device.conflict = conflict }
+        if wasAsked || conflict.seconds > (due ?? 0) { device.conflict = conflict }
         return device
     }
 
@@ -244,7 +244,7 @@ struct NetworkDevices: Equatable, Sendable {
             var device = device
             device.firstSeconds = min(device.firstSeconds, now)
             device.lastSeconds = min(device.lastSeconds, now)
-            if device.conflict?.seconds ?? 0 > now { device.conflict = nil }
+            if (device.conflict?.seconds ?? 0) > now { device.conflict = nil }
             return device
         }
         proxies = proxies.mapValues { min($0, now) }

@@ -155,7 +155,7 @@ extension ReplicatedState {
             else { return nil }
             holder = party.user
         } else {
-            guard isRecent, let holder, holder.mac ?? conflict.holderMAC == conflict.holderMAC
+            guard isRecent, let holder, (holder.mac ?? conflict.holderMAC) == conflict.holderMAC
             else { return nil }
         }
         return DeviceConflict(

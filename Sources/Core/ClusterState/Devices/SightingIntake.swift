@@ -73,7 +73,8 @@ package struct SightingIntake {
             && !mayBeProxied(seen, at: address)
             && state.addressTable.guests(with: seen.mac).allSatisfy { entry in
                 // Linux sends ARP for one NIC's address on the others too.
-                !entry.guest.has(seen.address) && entry.past.ipv4Losses.recent[address] ?? 0 <= now
+                !entry.guest.has(seen.address)
+                    && (entry.past.ipv4Losses.recent[address] ?? 0) <= now
             }
     }
 

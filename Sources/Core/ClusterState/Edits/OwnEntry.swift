@@ -48,7 +48,7 @@ package struct OwnEntry: Hashable, Sendable {
     package func isSameDevice(as other: OwnEntry) -> Bool {
         let names = name.flatMap { name in other.name.map { $0 == name } }
         let macs = mac.flatMap { mac in other.mac.map { $0 == mac } }
-        return names ?? macs == true && macs != false
+        return (names ?? macs) == true && macs != false
     }
 
     /// Its name, aliases, MAC address, link and note in quotes, as far as it has them.
@@ -128,7 +128,7 @@ extension ReplicatedState {
         guard var entry = entries.all[address] else { return nil }
         let target = entry.name.map { [$0.wire] }
         entry.aliases.removeAll {
-            zones.statics.sets[RecordSetKey(owner: $0, type: .cname)]?.data ?? [] != target
+            (zones.statics.sets[RecordSetKey(owner: $0, type: .cname)]?.data ?? []) != target
         }
         let set = entry.recordKey.flatMap { zones.statics.sets[$0] }
         if set?.data.contains(address.address.octets) != true { entry.name = nil }

@@ -134,7 +134,7 @@ struct UndoCheck {
                 changes[place.outer, default: [:]][place.key] = .some(new?.set)
             }
         }
-        for (zone, sets) in changes.sorted(by: { $0.key ?? .root < $1.key ?? .root }) {
+        for (zone, sets) in changes.sorted(by: { ($0.key ?? .root) < ($1.key ?? .root) }) {
             let isGone = sets.contains {
                 $0.value != nil && state.zones.apex(of: $0.key.owner) == nil
             }

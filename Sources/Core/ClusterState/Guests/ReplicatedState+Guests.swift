@@ -122,7 +122,7 @@ extension ReplicatedState {
     }
 
     private mutating func review(_ id: GuestID) {
-        if guests[id]?.removalSeconds(grace: settings.graceSeconds) ?? .max <= advancedSeconds {
+        if (guests[id]?.removalSeconds(grace: settings.graceSeconds) ?? .max) <= advancedSeconds {
             remove(id)
         } else {
             derive(id)

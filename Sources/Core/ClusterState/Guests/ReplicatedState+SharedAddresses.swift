@@ -132,6 +132,6 @@ extension GuestEntry {
     fileprivate func hasHad(_ address: ScopedAddress, in network: CIDR, before order: UInt64 = .max)
         -> Bool
     {
-        network.contains(address.address) && addressStamps[address]?.order ?? .max < order
+        network.contains(address.address) && (addressStamps[address]?.order ?? .max) < order
     }
 }

@@ -92,7 +92,7 @@ package struct NetworkResolver {
     private func undeclaredSource(of known: KnownNetwork) -> KnownNetwork.Origin {
         let prefix = known.network.prefix
         if known.isSubnet { return .sdn }
-        if known.command?.replacedPrefix ?? prefix != prefix { return .command }
+        if (known.command?.replacedPrefix ?? prefix) != prefix { return .command }
         return known.mapping?.networks.contains(prefix) == true ? .mapping : .seen
     }
 

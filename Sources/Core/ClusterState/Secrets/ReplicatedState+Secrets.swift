@@ -92,7 +92,7 @@ extension ReplicatedState {
 
     /// Takes a secret from a snapshot.
     mutating func restore(_ secret: KeptSecret) throws(ClusterStateError) {
-        guard secret.id > self.secret?.id ?? 0, secrets.count < Self.secretLimit else {
+        guard secret.id > (self.secret?.id ?? 0), secrets.count < Self.secretLimit else {
             throw .meaningless(field: "snapshot.secrets")
         }
         secrets.append(secret)

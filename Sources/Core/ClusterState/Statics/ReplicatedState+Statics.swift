@@ -163,7 +163,7 @@ extension ReplicatedState {
         _ set: RecordSet?, at place: StaticKey, comment: String = "", by node: NodeID?
     ) {
         let former = zones.statics[place]
-        guard former != set || staticIndex.notes[place]?.comment ?? "" != comment else { return }
+        guard former != set || (staticIndex.notes[place]?.comment ?? "") != comment else { return }
         let note = StaticNote(
             comment: comment, node: node, seconds: clockSeconds, version: index)
         staticIndex.put(note, set, at: place, over: former)

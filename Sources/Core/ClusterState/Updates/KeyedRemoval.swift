@@ -60,7 +60,7 @@ package struct KeyedRemoval: Hashable, Sendable {
 
     /// Whether the set was written after `untilSeconds`; an unknown time counts as after.
     private func isYoung(_ set: KeyedSet) -> Bool {
-        set.writtenSeconds ?? .max > untilSeconds ?? .max
+        (set.writtenSeconds ?? .max) > (untilSeconds ?? .max)
     }
 
     /// The names to spare because they were written after `untilSeconds`. Clients renew only part

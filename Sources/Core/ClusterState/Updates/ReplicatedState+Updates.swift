@@ -174,7 +174,7 @@ extension ReplicatedState {
         let before = zones.provisioned.keyed.usage[key.name] ?? KeyedRecords.Usage()
         var usage = before
         for change in changes {
-            guard change.new?.answerOctets ?? 0 <= UpdateKey.setLimitOctets else {
+            guard (change.new?.answerOctets ?? 0) <= UpdateKey.setLimitOctets else {
                 return .beyondRights(.setTooLarge(change.key))
             }
             usage.count(change.old, sign: -1)

@@ -83,7 +83,7 @@ package struct UpdateKey: Hashable, Sendable {
         }
         if subtrees.contains(where: name.isAtOrBelow) { return true }
         let labels = name.labels.dropLast(apex.labels.count)
-        guard type ?? .txt == .txt, name.isAtOrBelow(apex), let label = labels.first,
+        guard (type ?? .txt) == .txt, name.isAtOrBelow(apex), let label = labels.first,
             labels.dropFirst().allSatisfy({ allowsHashLabels && Self.isHash($0) })
         else { return false }
         return subtrees.contains { $0.isAtOrBelow(apex) }

@@ -48,7 +48,7 @@ package enum WebLink {
     }
 
     private static func isPort(_ text: Substring) -> Bool {
-        text.allSatisfy(\.isNumber) && UInt16(text) ?? 0 > 0
+        text.allSatisfy(\.isNumber) && (UInt16(text) ?? 0) > 0
     }
 
     private static func isAllowed(_ scalar: Unicode.Scalar) -> Bool {

@@ -101,7 +101,7 @@ package struct NamingPolicy: Hashable, Sendable {
         var best: (length: Int, mapping: Mapping)?
         for mapping in mappings where mapping.routingDomain == address.routingDomain {
             for network in mapping.networks where network.contains(address.address) {
-                if network.prefixLength > best?.length ?? -1 {
+                if network.prefixLength > (best?.length ?? -1) {
                     best = (network.prefixLength, mapping)
                 }
             }
@@ -120,7 +120,7 @@ package struct NamingPolicy: Hashable, Sendable {
     func unnamedNetwork(of address: ScopedAddress) -> UnnamedNetwork? {
         (cache.index?.unnamed.containing(address) ?? unnamed).filter { other in
             other.routingDomain == address.routingDomain && other.prefix.contains(address.address)
-                && other.prefix.prefixLength > network(of: address)?.prefixLength ?? -1
+                && other.prefix.prefixLength > (network(of: address)?.prefixLength ?? -1)
         }.max { $0.prefix.prefixLength < $1.prefix.prefixLength }
     }
 

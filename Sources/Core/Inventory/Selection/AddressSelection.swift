@@ -299,7 +299,7 @@ package struct AddressSelection {
     private func maturity(ofAddressSince since: UInt64, secondOldestSince second: UInt64?) -> UInt64
     {
         guard rules.detectsLastingAddresses else { return since + Self.maturitySeconds }
-        return since < second ?? .max ? 0 : since + Self.lastingSeconds
+        return since < (second ?? .max) ? 0 : since + Self.lastingSeconds
     }
 }
 

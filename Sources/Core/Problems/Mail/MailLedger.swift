@@ -26,7 +26,7 @@ package struct MailLedger: Codable, Equatable, Sendable {
     /// Adds what another host knows, except about its own problems.
     package mutating func merge(_ other: MailLedger, atSeconds now: UInt64) {
         for (scope, section) in other.sections
-        where scope != .host && section.revision > sections[scope]?.revision ?? 0 {
+        where scope != .host && section.revision > (sections[scope]?.revision ?? 0) {
             sections[scope] = section
         }
         times.formUnion(other.times)

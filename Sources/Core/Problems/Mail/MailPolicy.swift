@@ -126,7 +126,7 @@ package struct MailPolicy: Sendable {
         return sent.filter {
             $0.subject == Self.many
                 ? !codes.contains($0.code)
-                : lastSeen[$0] ?? lastSeen[ProblemKey(code: $0.code, subject: Self.many)] == nil
+                : (lastSeen[$0] ?? lastSeen[ProblemKey(code: $0.code, subject: Self.many)]) == nil
         }
         .sorted()
     }

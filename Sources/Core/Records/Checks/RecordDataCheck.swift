@@ -208,7 +208,7 @@ extension RecordDataCheck {
     /// (X.690 section 8.19).
     private static func isObjectIdentifier(_ octets: ArraySlice<UInt8>) -> Bool {
         let numbers = octets.dropFirst(2)
-        return octets.starts(with: [6, UInt8(numbers.count)]) && numbers.last ?? 0x80 < 0x80
+        return octets.starts(with: [6, UInt8(numbers.count)]) && (numbers.last ?? 0x80) < 0x80
             && !zip([0] + numbers, numbers).contains { $0 < 0x80 && $1 == 0x80 }
     }
 
@@ -225,7 +225,7 @@ extension RecordDataCheck {
         try fields.name()
         let types = try fields.remainder()
         try fields.require(
-            types.count <= 128 / 8 && types.first ?? 0 < 0x80 && types.last != 0,
+            types.count <= 128 / 8 && (types.first ?? 0) < 0x80 && types.last != 0,
             "the bitmap of types is malformed")
     }
 

@@ -101,7 +101,7 @@ struct ServiceParameters {
             octets = items.map { $0.count < 256 ? [UInt8($0.count)] + $0 : nil }
         case .keys:
             let keys = items.map { key(String(decoding: $0, as: UTF8.self)) }
-            octets = keys.sorted { $0 ?? 0 < $1 ?? 0 }.map { $0?.networkOctets }
+            octets = keys.sorted { ($0 ?? 0) < ($1 ?? 0) }.map { $0?.networkOctets }
         case .groups:
             octets = items.map { item in
                 let number: UInt16? = WrittenNumber.decimal(String(decoding: item, as: UTF8.self))

@@ -46,7 +46,7 @@ package struct PassedGuests: Hashable, Sendable {
 
     /// Forgets the changes that are an hour old.
     mutating func prune(atSeconds now: UInt64) {
-        guard nextChangeSeconds ?? .max <= now else { return }
+        guard (nextChangeSeconds ?? .max) <= now else { return }
         for name in changes.filter({ $0.value.endSeconds <= now }).keys { remove(name) }
     }
 

@@ -120,7 +120,7 @@ extension ZoneSet {
     ) -> Bool {
         brake.window.prune(atSeconds: seconds)
         brake.passed.prune(atSeconds: seconds)
-        if brake.recoveryEndSeconds ?? .max <= seconds { brake.recoveryEndSeconds = nil }
+        if (brake.recoveryEndSeconds ?? .max) <= seconds { brake.recoveryEndSeconds = nil }
         if let reason = objection(to: brake, of: apex, resultingIn: count, atSeconds: seconds) {
             if brake.reason == nil { brake.sinceSeconds = seconds }
             brake.reason = reason

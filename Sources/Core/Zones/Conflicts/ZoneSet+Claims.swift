@@ -83,7 +83,7 @@ extension ZoneSet {
     /// Reserves an address's PTR record for guests with these MAC addresses; an empty list lifts
     /// the reservation. Takes effect at `commit`.
     package mutating func keepPointer(of address: ScopedAddress, for macs: [MACAddress]) {
-        guard keptPointers[address] ?? [] != macs else { return }
+        guard (keptPointers[address] ?? []) != macs else { return }
         keptPointers[address] = macs.isEmpty ? nil : macs
         touched.addresses.insert(address.address)
     }

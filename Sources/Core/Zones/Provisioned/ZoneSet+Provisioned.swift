@@ -30,7 +30,7 @@ extension ZoneSet {
 
     /// Sets the last-write time of dynamic updates' sets to `now` where it is missing or later.
     package mutating func dateKeyedSets(atSeconds now: UInt64) {
-        for var set in provisioned.keyed.all where set.writtenSeconds ?? .max > now {
+        for var set in provisioned.keyed.all where (set.writtenSeconds ?? .max) > now {
             set.writtenSeconds = now
             provisioned.keyed.replace(set.records.key, of: set.keyName, with: set)
         }

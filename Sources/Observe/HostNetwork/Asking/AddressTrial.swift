@@ -151,7 +151,7 @@ struct AddressTrial: Sendable {
         guard !isDecided else { return [] }
         let rivals = contest.rivals.compactMap { rival in heard[rival].map { (rival, $0) } }
         return rivals.filter { rival, hearing in
-            hearing.order > oldSign?.order ?? 0 && hearing.moment.seconds >= contest.seenSeconds
+            hearing.order > (oldSign?.order ?? 0) && hearing.moment.seconds >= contest.seenSeconds
                 && attempts[rival]?.isHarmless != true
                 && (contest.old != nil || hearing.isFromOtherMAC)
         }
@@ -196,7 +196,7 @@ struct AddressTrial: Sendable {
         repeated = []
         let outdated = ([contest.old].compactMap(\.self) + contest.rivals).filter { address in
             !asked.didAnswerLast(address) && heard[address]?.isFromOtherMAC != true
-                && heard[address]?.moment.instant ?? asked.start <= asked.start
+                && (heard[address]?.moment.instant ?? asked.start) <= asked.start
         }
         return (question, outdated)
     }

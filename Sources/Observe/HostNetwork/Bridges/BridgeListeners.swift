@@ -72,7 +72,7 @@ final class BridgeListeners {
         _ frame: ARPFrame, tag: VLANID?, from nic: BridgeSighting.NIC, attached port: Attachment
     ) {
         guard let bridge = port.bridge,
-            fromGuests[bridge]?.count ?? 0 < Self.framesInTurn.each
+            (fromGuests[bridge]?.count ?? 0) < Self.framesInTurn.each
         else { return }
         if let tag, port.vlan != nil, !port.trunks.contains(where: { $0.contains(tag.number) }) {
             return

@@ -85,7 +85,7 @@ struct HeardList: Sendable {
     ) {
         remove { [hearings] other in
             other.address.isIPv4 && other.tag == tag && other.address != kept
-                && hearings[other.address]?.moment.instant ?? start < start
+                && (hearings[other.address]?.moment.instant ?? start) < start
         }
     }
 

@@ -246,7 +246,7 @@ package struct PortMemory: Sendable {
     private mutating func recordDHCP(_ frame: PortFrame, tag: VLANID?, at now: Moment) {
         if case .leaseGrant(let address, let transaction, let prefixLength, let seconds) = frame {
             guard let request = asked[tag], request.transaction == transaction,
-                request.address ?? address == address
+                (request.address ?? address) == address
             else { return }
             asked[tag] = nil
             let granted = HeardAddress(

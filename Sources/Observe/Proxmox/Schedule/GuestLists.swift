@@ -11,7 +11,7 @@ struct GuestLists {
         next.reserveCapacity(digest.items.count)
         for item in digest.items {
             next[item.vmid] = item.uptimeSeconds
-            if item.uptimeSeconds < uptimes[item.vmid] ?? 0 {
+            if item.uptimeSeconds < (uptimes[item.vmid] ?? 0) {
                 restarts[digest.nodes[item.node].name, default: 0] += 1
             }
         }

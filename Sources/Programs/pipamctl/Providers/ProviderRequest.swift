@@ -91,7 +91,7 @@ struct ProviderRequest {
                 "the URL begins with neither http:// nor https://",
                 remedy: "give it as in --url \(kind.exampleAddress)")
         }
-        if files.text("ca_file") ?? files.text("fingerprint") != nil { try files.forgetTrust() }
+        if (files.text("ca_file") ?? files.text("fingerprint")) != nil { try files.forgetTrust() }
     }
 
     /// The server's address, if the settings have none.

@@ -121,7 +121,7 @@ struct ProviderRollout {
             try? session.say("\(Wording.count(done, "entry", "entries")) written to \(name).")
         }
         return answer.zones.compactMap { zone in
-            let isUnforeseen = zone.left > foreseen[zone.zone] ?? 0
+            let isUnforeseen = zone.left > (foreseen[zone.zone] ?? 0)
             guard isUnforeseen || zone.zone == "-" && zone.left == 0 else { return nil }
             let cause = [zone.problem, zone.remedy].compactMap(\.self).joined(separator: "; ")
             return "Not everything was written: \(cause.isEmpty ? "see pipamctl plan show" : cause)"

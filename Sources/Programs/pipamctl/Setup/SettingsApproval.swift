@@ -42,7 +42,7 @@ struct SettingsApproval {
     }
 
     /// Whether the settings would remove or rename names, even if no file changes.
-    var removesNames: Bool { forecast?.removals ?? forecast?.otherRemovals != nil }
+    var removesNames: Bool { (forecast?.removals ?? forecast?.otherRemovals) != nil }
 
     /// Returns once the settings are in force, or if they do not reach the cluster in time; `false`
     /// if settings still wait for approval.

@@ -336,7 +336,7 @@ struct Setup: AsyncParsableCommand {
         let resolver = try questions.resolver(found: listen.resolver)
         let answers = SetupQuestions.Answers(
             domain: domain, resolver: resolver,
-            guestsOnly: resolver ?? "none" == "none"
+            guestsOnly: (resolver ?? "none") == "none"
                 ? [] : try questions.guestsOnly(among: networks),
             decided: decided)
         var plan = SetupPlan(host: host, accounts: commands, settings: settings, token: token)

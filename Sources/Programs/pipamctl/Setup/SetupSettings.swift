@@ -15,7 +15,7 @@ struct SetupSettings {
             text = try SettingsText(file.before ?? [], path: path)
         }
 
-        var isChanged: Bool { text.octets != file.before ?? [] }
+        var isChanged: Bool { text.octets != (file.before ?? []) }
 
         /// Whether every line of the file stays as it is.
         var onlyAdds: Bool {

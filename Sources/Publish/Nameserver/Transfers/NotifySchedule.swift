@@ -74,7 +74,7 @@ struct NotifySchedule {
                 // The first NOTIFY is still to be sent, and will have the newest SOA.
                 if let entry = entries[key], entry.attempts == 0 { continue }
                 // After a refusal the pause goes on, since a change does not correct the cause.
-                if entries[key]?.refusals ?? 0 > 0 {
+                if (entries[key]?.refusals ?? 0) > 0 {
                     entries[key]?.id = nil
                     continue
                 }

@@ -99,7 +99,7 @@ extension NetBoxView {
             return
         }
         let mayHave = { (mark: GuestMark, row: NetBoxRow) in
-            row.releasedMark.map { row.origin == .created || heirs[$0] ?? $0 == mark } ?? false
+            row.releasedMark.map { row.origin == .created || (heirs[$0] ?? $0) == mark } ?? false
         }
         let owners = vms.reduce(into: [Int: GuestMark]()) { $0[$1.id] = $1.mark }
         let present = Set(

@@ -61,7 +61,7 @@ package struct PHPIPAMReader: Sendable {
         let type = field["type"]?.text ?? ""
         let length = Int(type.drop { $0 != "(" }.dropFirst().prefix { $0 != ")" })
         let isText = type.lowercased().contains("char") || type.lowercased().contains("text")
-        guard isText, length ?? .max >= AddressMark.maximumLength else {
+        guard isText, (length ?? .max) >= AddressMark.maximumLength else {
             throw ProviderError(
                 "phpIPAM's custom field \(name) is a \(type), which cannot hold pipam's mark",
                 remedy: "make it varchar of \(AddressMark.maximumLength) or longer")

@@ -57,7 +57,7 @@ package struct PHPIPAMRow: Hashable, Sendable {
             .owner: inOwner == nil ? owner : "",
             .tag: value["tag"]?.text ?? "",
         ]
-        isForOther = value["is_gateway"]?.flag ?? false || value["deviceId"]?.integer ?? 0 > 0
+        isForOther = value["is_gateway"]?.flag ?? false || (value["deviceId"]?.integer ?? 0) > 0
         let all = (value.members ?? [:]).merging(value["custom_fields"]?.members ?? [:]) { $1 }
         description = value[PHPIPAMDescription.field]?.text ?? ""
         let wasClaimed = description.hasPrefix(PHPIPAMDescription.start)
@@ -104,7 +104,7 @@ package struct PHPIPAMRow: Hashable, Sendable {
     /// Its mark was made for another address.
     func isRenumbered(_ claims: ClaimedAddresses) -> Bool {
         guard let mark else { return false }
-        return !mark.isFor(address) || claims[mark.guest.claim]?.address ?? address != address
+        return !mark.isFor(address) || (claims[mark.guest.claim]?.address ?? address) != address
     }
 
     /// The mark is this cluster's, and was made for this address.

@@ -72,7 +72,7 @@ package struct Router: Sendable {
             var fields = fields
             if let reading = endpoint.reading {
                 let stale = try fields.remove("stale", .flag, from: .query)
-                if stale ?? .flag(reading == .stale) == .flag(false) { try await host.catchUp() }
+                if (stale ?? .flag(reading == .stale)) == .flag(false) { try await host.catchUp() }
             }
             return try await route.reply(fields, host)
         }

@@ -16,7 +16,7 @@ struct ResolverDiagnosis {
     private var isShutOut: Bool { !opening.isEmpty }
     /// Whether the resolver may be Unbound, which stops querying a server that was silent for
     /// minutes. An unidentified resolver counts too, since Unbound often hides its version.
-    private var mayHaveGivenUp: Bool { kind ?? .unbound == .unbound }
+    private var mayHaveGivenUp: Bool { (kind ?? .unbound) == .unbound }
 
     /// The diagnosis as one result of `resolver check`.
     ///

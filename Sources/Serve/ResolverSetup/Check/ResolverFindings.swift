@@ -59,7 +59,7 @@ struct ResolverFindings: Sendable {
     /// which the root denies. Only Unbound concludes anything from that.
     var deniedParent: String? {
         let parent = probe.name.split(separator: ".").dropFirst()
-        guard program.kind ?? .unbound == .unbound, let reply = random.first?.reply,
+        guard (program.kind ?? .unbound) == .unbound, let reply = random.first?.reply,
             reply.code == DNSReply.Code.nameError, let denier = reply.soaRecords.first,
             denier.owner.split(separator: ".").count < parent.count
         else { return nil }

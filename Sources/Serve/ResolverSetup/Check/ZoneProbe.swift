@@ -77,7 +77,7 @@ struct ZoneProbe: Sendable {
     }
 
     func hasOurSOA(_ reply: DNSReply) -> Bool {
-        reply.soaRecords.contains { $0.owner == name && $0.data == primary ?? $0.data }
+        reply.soaRecords.contains { $0.owner == name && $0.data == (primary ?? $0.data) }
     }
 
     func hasProvidersSOA(_ reply: DNSReply) -> Bool {

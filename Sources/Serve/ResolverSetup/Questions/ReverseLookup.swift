@@ -34,7 +34,7 @@ package struct ReverseLookup: Sendable {
             guard let reply = outcome.reply else { continue }
             lookup.silent.remove(resolver)
             guard [DNSReply.Code.noError, DNSReply.Code.nameError].contains(reply.code),
-                lookup.answers[address] ?? .nameless == .nameless
+                (lookup.answers[address] ?? .nameless) == .nameless
             else { continue }
             lookup.answers[address] =
                 reply.answers.compactMap(\.spelling).first.map(Answer.name) ?? .nameless

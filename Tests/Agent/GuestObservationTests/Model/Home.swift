@@ -140,7 +140,7 @@ struct Home {
         if let name, pipam.update(name, .a, to: address.octets) {
             books.written["\(name) A"] = "\(address)"
         }
-        if name ?? books.written["\(reverse) PTR"] != nil,
+        if (name ?? books.written["\(reverse) PTR"]) != nil,
             pipam.update(reverse, .ptr, to: name.flatMap { DomainName($0)?.wire })
         {
             books.written["\(reverse) PTR"] = name

@@ -90,7 +90,7 @@ package enum ClaimModel: SequentialModel {
             return settle(state, key, fence, output) { $0 = nil }
         case .expire(let key, let fence):
             guard let place = state.place(of: key), let holding = state.places[place],
-                !holding.isConfirmed, holding.fence ?? fence == fence
+                !holding.isConfirmed, (holding.fence ?? fence) == fence
             else { return [] }
             var next = state
             next.places[place] = nil
@@ -181,7 +181,8 @@ package enum ClaimModel: SequentialModel {
             change(&next.places[place])
             switch output {
             case nil: results.append(next)
-            case .holding(place, let reported) where holding.fence ?? fence ?? reported == reported:
+            case .holding(place, let reported)
+            where (holding.fence ?? fence ?? reported) == reported:
                 if next.places[place] != nil { next.places[place]?.fence = reported }
                 next.lastFence = max(next.lastFence, reported)
                 results.append(next)
@@ -196,7 +197,7 @@ package enum ClaimModel: SequentialModel {
 
     /// The state after a client was told a grant's fence; `nil` if the grant has another one.
     private static func known(_ state: State, _ place: Int, _ fence: UInt64) -> State? {
-        guard state.places[place]?.fence ?? fence == fence else { return nil }
+        guard (state.places[place]?.fence ?? fence) == fence else { return nil }
         var next = state
         next.places[place]?.fence = fence
         next.lastFence = max(next.lastFence, fence)

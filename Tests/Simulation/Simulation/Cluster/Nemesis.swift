@@ -203,7 +203,7 @@ extension SimulatedCluster {
         guard goneVoters.isEmpty, !watch.isChanging, watch.configuration.voters.count > 2,
             let node = victim(), watch.configuration.voters.contains(node.replica),
             nodes.allSatisfy({
-                $0.life?.configuration ?? watch.configuration == watch.configuration
+                ($0.life?.configuration ?? watch.configuration) == watch.configuration
             })
         else { return }
         crash(node.slot, losingPower: true)

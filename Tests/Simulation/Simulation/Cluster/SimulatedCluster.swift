@@ -250,7 +250,7 @@ final class SimulatedCluster {
     /// The node, if it runs and is in the life that is meant. Events for a busy node are postponed.
     private func ready(_ slot: Int, _ life: Int?, _ event: Event) -> SimulatedNode? {
         let node = nodes[slot]
-        guard node.life != nil, life ?? node.lifeNumber == node.lifeNumber else { return nil }
+        guard node.life != nil, (life ?? node.lifeNumber) == node.lifeNumber else { return nil }
         guard node.busyUntil <= now else {
             events.add(event, at: node.busyUntil)
             return nil

@@ -22,7 +22,7 @@ struct HeardLink {
         candidates = choice.heard.filter { entry in
             entry.address.isIPv4 && entry.tag == tag && entry.evidence > .reply
                 && choice.isCurrent(entry)
-                && (choice.facts.port[entry.address]?.evidence ?? .reply >= .lease
+                && ((choice.facts.port[entry.address]?.evidence ?? .reply) >= .lease
                     || !others.contains { $0.has(entry.address) })
         }
         .sorted { ($1.weight, $0.sinceSeconds) < ($0.weight, $1.sinceSeconds) }

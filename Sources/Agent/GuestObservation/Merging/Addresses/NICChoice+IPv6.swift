@@ -159,7 +159,7 @@ extension NICChoice {
             return found.outlivesPrefix
         }
         let end = facts.guest.known?.stoppedAtSeconds.flatMap(lease.end(afterStopAt:))
-        return guest.runState == .running || end ?? .max > facts.guest.nowSeconds
+        return guest.runState == .running || (end ?? .max) > facts.guest.nowSeconds
     }
 }
 

@@ -15,7 +15,7 @@ extension AddressTable {
         case .claim(let claim): claim.key == key || entry.mac != nil && entry.mac == claim.key.mac
         case .entry: former == entry.address
         case .sdnEntry(let other):
-            other.vmid == nil && (other.mac == nil || entry.mac ?? other.mac == other.mac)
+            other.vmid == nil && (other.mac == nil || (entry.mac ?? other.mac) == other.mac)
         case .record(let record, _):
             former == entry.address || record.owner == entry.name || record.type == .ptr
         // The entry says what the router or the server is.

@@ -34,7 +34,7 @@ extension Home {
         let diary = world.diary
         var sizes: [Int] = []
         // Counters take a byte more now and then.
-        while sizes.suffix(3).max() ?? .max > (sizes.dropLast(3).max() ?? 0) + 16 {
+        while (sizes.suffix(3).max() ?? .max) > (sizes.dropLast(3).max() ?? 0) + 16 {
             try require(sizes.count < Self.routineMonths, .stateIsStable, "its sizes are \(sizes)")
             let vmid = UInt32(150 + sizes.count)
             let visitor = "visitor\(10 + sizes.count)"

@@ -23,7 +23,7 @@ extension Home {
         if world.prefix > 1 { exercised.insert("new prefix") }
     }
 
-    private var hasPrefixRunOut: Bool { world.silentSeconds ?? 0 > World.validSeconds + 15 }
+    private var hasPrefixRunOut: Bool { (world.silentSeconds ?? 0) > World.validSeconds + 15 }
 
     /// What a guest has in the present prefix, or had when it stopped.
     private func working(of guest: Machine) -> [String] {

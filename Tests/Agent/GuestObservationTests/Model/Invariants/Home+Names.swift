@@ -108,7 +108,7 @@ extension Home {
                     .filter { $0.hasSuffix(".") && !$0.contains(" ") }
             // name-rules.md: a guest's name covers a key's, which only `record list` shows.
             if device.hasLease, owners(of: label).isEmpty,
-                books.written["\(label).\(notebook.domain) A"] ?? "\(address)" == "\(address)"
+                (books.written["\(label).\(notebook.domain) A"] ?? "\(address)") == "\(address)"
             {
                 names.append("\(label).\(notebook.domain)")
             }

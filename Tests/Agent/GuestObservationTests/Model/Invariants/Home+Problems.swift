@@ -40,7 +40,7 @@ extension Home {
                 else {
                     return false
                 }
-                return world.past[addresses[0]]?[mac] ?? 0 < away + 86_400
+                return (world.past[addresses[0]]?[mac] ?? 0) < away + 86_400
             }
         case .addressUsedByDevice:
             // devices.md: the notice clears within ten minutes.

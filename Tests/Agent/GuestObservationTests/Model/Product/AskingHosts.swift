@@ -63,7 +63,7 @@ struct AskingHosts {
     private func finish(_ inquiry: inout SightingInquiry, _ respond: ListeningHosts.Responder) {
         while !inquiry.isOver {
             let answers = inquiry.questions.filter {
-                $0.mac == macvlans[$0.address] ?? inquiry.interface.mac
+                $0.mac == (macvlans[$0.address] ?? inquiry.interface.mac)
                     && respond(inquiry.guest.id.vmid, $0.address)
             }
             inquiry.record(Set(answers))

@@ -309,7 +309,7 @@ struct ListeningHosts {
             }
             skip(max(0, min(idle ?? .max, Int(end - now.seconds))))
         }
-        if state.nextDueSeconds ?? .max <= now.seconds { try apply(.advance) }
+        if (state.nextDueSeconds ?? .max) <= now.seconds { try apply(.advance) }
     }
 
     /// Lets a second pass.
@@ -331,7 +331,7 @@ struct ListeningHosts {
         }
         for node in merges.keys.sorted() { try reportWhatIsDue(on: node) }
         for outcome in sightings.ask(state, atSeconds: now.seconds, respond) { try report(outcome) }
-        if state.nextDueSeconds ?? .max <= now.seconds { try apply(.advance) }
+        if (state.nextDueSeconds ?? .max) <= now.seconds { try apply(.advance) }
     }
 
     /// The guests that are due together share a command.

@@ -69,7 +69,7 @@ struct Rack {
         for (name, grant) in grants {
             let until = isThere(name, at: grant.number) ? nil : grant.until ?? world.time + 600
             grants[name] =
-                until ?? .max > world.time ? Grant(number: grant.number, until: until) : nil
+                (until ?? .max) > world.time ? Grant(number: grant.number, until: until) : nil
         }
     }
 
