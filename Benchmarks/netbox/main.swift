@@ -117,7 +117,7 @@ func report(_ name: String, _ value: Double, digits: Double = 100) {
 func run(_ request: IPAMPlanRequest) async throws -> Int {
     let plan = try await provider.plan(request)
     precondition(plan.conflicts.isEmpty, "in the way: \(plan.conflicts[0])")
-    let outcome = await provider.carryOut(plan.steps) { () throws(ProviderError) in }
+    let outcome = await provider.write(plan.steps) { () throws(ProviderError) in }
     if let failure = outcome.failure { throw failure }
     precondition(outcome.refused.isEmpty, "refused: \(outcome.refused.first.debugDescription)")
     return plan.steps.count
