@@ -26,7 +26,7 @@ import PackagePlugin
 private struct MissingPackages: Error, CustomStringConvertible {
     let names: [Substring]
 
-    /// - `list`: each line has one of Debian's packages, and a file that it installs.
+    /// - Parameter list: each line has one of Debian's packages, and a file that it installs.
     static func check(list: URL) throws {
         let lines = try String(contentsOf: list, encoding: .utf8).split(whereSeparator: \.isNewline)
         let missing = lines.map { $0.split(separator: " ") }

@@ -21,8 +21,8 @@ extension AddressClaims {
 
     /// Claims an address for Foreman at which no unknown device answers.
     ///
-    /// - `probe`: `nil` to take the first address.
-    /// - `request`: called for each attempt.
+    /// - Parameter probe: `nil` to take the first address.
+    /// - Parameter request: called for each attempt.
     package func claim(
         probing probe: DeviceProbe?, _ request: () -> ClaimRequest
     ) async throws(ClaimFailure) -> Receipt {
@@ -73,7 +73,7 @@ extension AddressClaims {
     /// Claims an address, and moves on from one that pipam chose while a device answers there. If
     /// nothing else is left, the claim gets such an address all the same.
     ///
-    /// - `ask`: `nil` to go by the table alone.
+    /// - Parameter ask: `nil` to go by the table alone.
     package func claim(
         _ request: ClaimRequest, asking ask: (@Sendable (IPAddress) async -> ProbeResult)?
     ) async throws(ClaimFailure) -> (receipt: Receipt, warning: DeviceWarning?) {

@@ -7,7 +7,8 @@ extension AddressClaims {
     /// A text for each row, range or subnet by which others hold the address at an IPAM server.
     /// Like `server(holding:)`, this can be cancelled.
     ///
-    /// - `onceFreed`: a row of ours counts too if it would stay, since somebody has edited it.
+    /// - Parameter onceFreed: a row of ours counts too if it would stay, since somebody has edited
+    ///   it.
     package func rows(
         holding address: IPAddress, in pool: ClaimPool, onceFreed: Bool = false
     ) async throws(ClaimFailure) -> [String] {

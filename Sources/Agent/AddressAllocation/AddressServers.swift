@@ -39,7 +39,7 @@ package final class AddressServers: Sendable {
 
     /// Replaces the servers after a change of the configuration.
     ///
-    /// - `cluster`: the one whose marks they take for ours.
+    /// - Parameter cluster: the one whose marks they take for ours.
     package func replace(with new: [Entry], marking cluster: ClusterID? = nil) {
         entries.withLock { $0 = new }
         markingCluster.withLock { $0 = cluster }

@@ -45,8 +45,8 @@ package actor AllocationService: Service {
 
     /// Creates the service. `changed` signals that claims may have ended.
     ///
-    /// - `onConflict`: called with a server's name if rows are in the way after an entry has moved
-    ///   or come back.
+    /// - Parameter onConflict: called with a server's name if rows are in the way after an entry
+    ///   has moved or come back.
     package init(
         stateStore: StateStore, servers: AddressServers, changed: Signal, logger: Logger,
         clock: @escaping @Sendable () -> UInt64 = { WallClock.nowSeconds() },

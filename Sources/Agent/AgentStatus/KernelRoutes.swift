@@ -58,7 +58,8 @@ package enum KernelRoutes {
 
     /// Parses the gateway addresses from the text of the IPv4 routing table.
     ///
-    /// - `ipv4`: /proc/net/route: interface, destination, router, flags; addresses in memory order.
+    /// - Parameter ipv4: /proc/net/route: interface, destination, router, flags; addresses in
+    ///   memory order.
     static func routers(ipv4: String) -> [IPAddress] {
         ipv4.split(separator: "\n").dropFirst().compactMap { line in
             let fields = line.split(whereSeparator: \.isWhitespace)
@@ -71,7 +72,8 @@ package enum KernelRoutes {
 
     /// Parses the gateway addresses from the text of /proc/net/ipv6_route.
     ///
-    /// - `ipv6`: destination and source with their lengths, router, metric, two counts, flags.
+    /// - Parameter ipv6: destination and source with their lengths, router, metric, two counts,
+    ///   flags.
     static func routers(ipv6: String) -> [IPAddress] {
         ipv6.split(separator: "\n").compactMap { line in
             let fields = line.split(whereSeparator: \.isWhitespace)

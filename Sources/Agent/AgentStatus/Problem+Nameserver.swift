@@ -4,7 +4,7 @@ package import Problems
 extension DnstapStatistics {
     /// Why the reader at a socket misses messages; `nil` if it gets all.
     ///
-    /// - `lostBefore`: how many were lost at the last look.
+    /// - Parameter lostBefore: how many were lost at the last look.
     package func problem(at socket: String, lostBefore: UInt64) -> Problem? {
         guard isRead else {
             return .dnstapUnread(

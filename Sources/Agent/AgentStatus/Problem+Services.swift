@@ -112,7 +112,7 @@ extension Problem {
 
     /// The certificate files of DNS over TLS cannot be used.
     ///
-    /// - `hasFormer`: an earlier certificate is still served.
+    /// - Parameter hasFormer: an earlier certificate is still served.
     static func tlsCertificateUnusable(
         _ failure: ServerCertificateFiles.Failure, path: String, hasFormer: Bool
     ) -> Problem {
@@ -137,9 +137,9 @@ extension Problem {
     /// Proxmox's firewall blocks or restricts ports of pipam. `rules` are the commands that open
     /// them.
     ///
-    /// - `reasons`: what the firewall does, after its name.
-    /// - `ports`: such as "53/udp".
-    /// - `guessesResolver`: no resolver is watched, so the router was taken for it.
+    /// - Parameter reasons: what the firewall does, after its name.
+    /// - Parameter ports: such as "53/udp".
+    /// - Parameter guessesResolver: no resolver is watched, so the router was taken for it.
     static func firewall(
         _ code: ProblemCode, _ reasons: String, ports: [String], rules: [ShellCommand],
         guessesResolver: Bool

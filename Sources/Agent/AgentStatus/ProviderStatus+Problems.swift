@@ -85,7 +85,7 @@ extension Problem {
 
     /// The protection against mass changes holds back writes to a provider's zone.
     ///
-    /// - `count`: what is held back, such as "8 record sets".
+    /// - Parameter count: what is held back, such as "8 record sets".
     static func providerBrake(_ zone: Subject, count: String, reason: String, brake: Brake.Reason?)
         -> Problem
     {
@@ -98,9 +98,10 @@ extension Problem {
 
     /// Entries cannot be written, since the provider has conflicting ones or refuses them.
     ///
-    /// - `entries`: all that cannot be written; not empty.
-    /// - `reason`: that of the first, with its own advice.
-    /// - `adoptableZone`: the zone of the first, if a person made a record with the same data.
+    /// - Parameter entries: all that cannot be written; not empty.
+    /// - Parameter reason: that of the first, with its own advice.
+    /// - Parameter adoptableZone: the zone of the first, if a person made a record with the same
+    ///   data.
     static func providerConflict(
         _ name: String, entries: [String], reason: String, adoptableZone: String?
     ) -> Problem {
@@ -128,7 +129,7 @@ extension Problem {
 
     /// Guests' address records stand beside somebody else's of the other family.
     ///
-    /// - `entries`: all such record sets of ours; not empty.
+    /// - Parameter entries: all such record sets of ours; not empty.
     static func providerNameShared(_ name: String, entries: [String]) -> Problem {
         let rest = entries.count > 1 ? " (and \(entries.count - 1) more)" : ""
         let what: Phrase = "\(phrase(entry: entries[0]))\(rest)"
@@ -140,7 +141,7 @@ extension Problem {
 
     /// Somebody else changed pipam's entries at a provider.
     ///
-    /// - `entries`: all that were changed; not empty.
+    /// - Parameter entries: all that were changed; not empty.
     static func providerDrift(_ name: String, entries: [String]) -> Problem {
         let rest = entries.count > 1 ? " and \(entries.count - 1) more" : ""
         let what: Phrase = "\(phrase(entry: entries[0]))\(rest)"

@@ -66,7 +66,7 @@ extension PublishingReport.Objects {
 
     /// The objects that the steps change; with `onlyDone`, only those that were changed.
     ///
-    /// - `released`: lists only the objects that are released; otherwise only the others.
+    /// - Parameter released: lists only the objects that are released; otherwise only the others.
     package func entries(in zone: String, at provider: String, onlyDone: Bool, released: Bool)
         -> [EntryItem]
     {

@@ -4,7 +4,7 @@ package import Problems
 extension ReportedProblem {
     /// The problem as the API shows it.
     ///
-    /// - `about`: the label before the message, if not the usual one.
+    /// - Parameter about: the label before the message, if not the usual one.
     package init(_ problem: Problem, about: String? = nil) {
         self.init(
             about: about ?? problem.about, message: problem.message, remedy: problem.remedy,
@@ -23,8 +23,8 @@ extension ReportedProblem {
 extension ReportedProblem.Explanation {
     /// A problem in sentences.
     ///
-    /// - `summary`: what to say in place of the problem's own summary.
-    /// - `label`: what to call the guest with a VMID.
+    /// - Parameter summary: what to say in place of the problem's own summary.
+    /// - Parameter label: what to call the guest with a VMID.
     package init(
         _ problem: Problem, summary: Phrase? = nil, guest: String?, label: (UInt32) -> String?
     ) {

@@ -75,7 +75,7 @@ extension SecondaryStatus {
 extension Problem {
     /// A secondary name server does not get zone changes.
     ///
-    /// - `fault`: what the secondary does, such as "does not answer NOTIFY".
+    /// - Parameter fault: what the secondary does, such as "does not answer NOTIFY".
     static func secondaryBehind(_ endpoint: String, _ fault: String, remedy: String) -> Problem {
         Problem(
             .secondaryBehind, .secondary(endpoint), "secondary \(endpoint) \(fault)",
@@ -84,7 +84,7 @@ extension Problem {
 
     /// A secondary name server keeps serving an old zone, or none.
     ///
-    /// - `hasTimedOut`: this host broke off a transfer that took too long.
+    /// - Parameter hasTimedOut: this host broke off a transfer that took too long.
     static func secondaryLagging(_ endpoint: String, _ fault: String, hasTimedOut: Bool) -> Problem
     {
         let remedies: [Remedy] =

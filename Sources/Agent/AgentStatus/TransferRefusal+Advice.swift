@@ -4,7 +4,7 @@ import Nameserver
 extension TransferRefusal {
     /// Why this host refuses a secondary's requests, and what to do about it.
     ///
-    /// - `secretPlace`: where this host has the secret of the requests' key.
+    /// - Parameter secretPlace: where this host has the secret of the requests' key.
     func advice(for secondary: SecondaryStatus, secretPlace: String?) -> (
         reason: String, remedy: String
     ) {

@@ -55,7 +55,7 @@ package enum ConfigurationFile {
     /// Reads the file at `path`, or the first one in the usual places. Secrets in `environment` go
     /// before those in files. Errors name the file, the line and the remedy.
     ///
-    /// - `proxmoxRoot`: where Proxmox's file system is mounted on a Proxmox host.
+    /// - Parameter proxmoxRoot: where Proxmox's file system is mounted on a Proxmox host.
     package static func load(
         path: String?, environment: [String: String], for purpose: Purpose = .use,
         systemDirectory: String = "/etc/pipam",
@@ -81,8 +81,8 @@ package enum ConfigurationFile {
     /// Loads the configuration at `path` as it would be if its own or its shared file had other
     /// content. The draft of any other file has no effect.
     ///
-    /// - `drafts`: the content of files, by path.
-    /// - `trial`: the only secret that is looked for.
+    /// - Parameter drafts: the content of files, by path.
+    /// - Parameter trial: the only secret that is looked for.
     package static func load(
         path: String, environment: [String: String], drafts: [String: [UInt8]],
         trial: TrialSecret? = nil

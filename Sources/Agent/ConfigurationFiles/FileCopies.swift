@@ -46,7 +46,7 @@ package enum FileCopies {
     /// Waits until the shared settings are copied, if they were written a moment ago. Whoever wrote
     /// them may have the agent read them at once, as `pipamctl setup` does.
     ///
-    /// - `path`: `nil` for the usual place.
+    /// - Parameter path: `nil` for the usual place.
     package static func awaitSharedSettings(at path: String? = nil) async {
         let path = path ?? "\(Configuration.Cluster.proxmoxRoot)/\(SharedSettings.proxmoxName)"
         let deadline = ContinuousClock.now + .seconds(copySeconds)

@@ -67,7 +67,7 @@ enum SharedSettings {
     /// Warnings for settings in the host's own file that the shared file overrides with other
     /// values.
     ///
-    /// - `paths`: those of the two files.
+    /// - Parameter paths: those of the two files.
     static func replacements(
         in own: DocumentNode, by shared: DocumentNode, paths: (own: String, shared: String),
         below keys: [String] = []

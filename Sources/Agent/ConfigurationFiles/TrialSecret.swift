@@ -16,7 +16,7 @@ package struct TrialSecret: Sendable {
     /// Finds a secret in what a person has saved or pasted; `nil` if there is none. A TSIG key may
     /// come with its name and algorithm.
     ///
-    /// - `name`: that of the secret's file, which decides how programs print it.
+    /// - Parameter name: that of the secret's file, which decides how programs print it.
     package static func read(_ octets: [UInt8], name: String)
         -> (secret: String, keyName: String?, algorithm: String?)?
     {

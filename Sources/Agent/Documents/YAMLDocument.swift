@@ -22,7 +22,7 @@ package enum YAMLDocument {
     /// Parses all YAML documents of a data file, keeping numbers and booleans as the strings that
     /// were written. The file may be JSON with all of its escapes.
     ///
-    /// - `maximumNodes`: how many values the documents may have together.
+    /// - Parameter maximumNodes: how many values the documents may have together.
     package static func readTexts(
         _ bytes: [UInt8], maximumNodes: Int
     ) throws(DocumentError) -> [DocumentNode] {
@@ -76,7 +76,7 @@ private struct TreeBuilder: ~Copyable {
 
     /// The documents up to the end of the stream.
     ///
-    /// - `isSingle`: a second one is an error.
+    /// - Parameter isSingle: a second one is an error.
     mutating func documents(isSingle: Bool) throws(DocumentError) -> [DocumentNode] {
         var documents: [DocumentNode] = []
         while true {

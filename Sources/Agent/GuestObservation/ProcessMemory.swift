@@ -34,7 +34,7 @@ struct MemoryReclaimer {
     /// Releases memory after a collection, if that is due. A full collection reads a long list,
     /// which fragments the heap even if nothing changed.
     ///
-    /// - `changed`: how many guests were new or changed.
+    /// - Parameter changed: how many guests were new or changed.
     mutating func collected(inFull isFull: Bool, changed: Int) {
         if changed > 0 {
             isAtRest = false

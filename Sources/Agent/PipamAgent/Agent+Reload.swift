@@ -80,8 +80,8 @@ extension Agent {
 
     /// Puts a new configuration into force. Throws, and keeps the old one, if it cannot be used.
     ///
-    /// - `isAskedFor`: by a person. Otherwise the restart that a change needs may be on its way, as
-    ///   it is during `pipamctl setup`.
+    /// - Parameter isAskedFor: by a person. Otherwise the restart that a change needs may be on its
+    ///   way, as it is during `pipamctl setup`.
     func adopt(_ new: ConfigurationFile.Loaded, isAskedFor: Bool = false) async throws {
         try ClusterChangeWatch(cluster: cluster).check()
         _ = try ClusterSettings(new.configuration).resolvedZones()

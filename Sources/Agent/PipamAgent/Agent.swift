@@ -68,7 +68,7 @@ package struct Agent: Sendable {
     /// Reads the configuration and this node's identity. No port is opened and no server asked
     /// before `run`.
     ///
-    /// - `path`: the configuration file; `nil` to search the usual places.
+    /// - Parameter path: the configuration file; `nil` to search the usual places.
     package init(path: String?, environment: [String: String]) async throws {
         self.path = path
         self.environment = environment

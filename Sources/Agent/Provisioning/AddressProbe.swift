@@ -33,7 +33,7 @@ package enum AddressProbe {
 
     /// Whether the kernel's ARP table has a complete entry for the address.
     ///
-    /// - `table`: address, type, flags, MAC address, mask, interface. Flag 2: complete.
+    /// - Parameter table: address, type, flags, MAC address, mask, interface. Flag 2: complete.
     static func isNeighbour(_ address: IPAddress, in table: String) -> Bool {
         table.split(separator: "\n").dropFirst().contains { line in
             let words = line.split(whereSeparator: \.isWhitespace)

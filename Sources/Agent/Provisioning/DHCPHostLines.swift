@@ -14,11 +14,11 @@ struct DHCPHostLines: Equatable, Sendable {
 
     /// Formats reservations for dnsmasq, except those without a MAC address and those for IPv6.
     ///
-    /// - `hasOptions`: there is a directory for options. Only a host that has some gets a tag:
-    ///   dnsmasq 2.90 exits when it is reloaded while a host with a tag has a lease.
-    /// - `servers`: the addresses of boot servers that are given by name.
-    /// - `former`: the names until now. A name with an IP address stays, since dnsmasq would be
-    ///   without the line while it is renamed.
+    /// - Parameter hasOptions: there is a directory for options. Only a host that has some gets a
+    ///   tag: dnsmasq 2.90 exits when it is reloaded while a host with a tag has a lease.
+    /// - Parameter servers: the addresses of boot servers that are given by name.
+    /// - Parameter former: the names until now. A name with an IP address stays, since dnsmasq
+    ///   would be without the line while it is renamed.
     static func all(
         for reservations: [Reservation], hasOptions: Bool, servers: [String: IPAddress] = [:],
         former: Set<String> = []

@@ -22,7 +22,7 @@ struct DHCPHostSchedule {
     /// When an address's last line was removed, in seconds since 1970.
     private var leftSeconds: [Substring: UInt64] = [:]
 
-    /// - `present`: the lines that an earlier run wrote.
+    /// - Parameter present: the lines that an earlier run wrote.
     init(present: [String: String]) {
         self.present = present
     }

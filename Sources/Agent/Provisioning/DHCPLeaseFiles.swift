@@ -31,7 +31,7 @@ package struct DHCPLeaseFiles: Sendable {
 
     /// Parses a dnsmasq lease file.
     ///
-    /// - `text`: lines in another form are ignored, such as those for IPv6.
+    /// - Parameter text: lines in another form are ignored, such as those for IPv6.
     static func leases(in text: String) -> [HostLease] {
         text.split(whereSeparator: \.isNewline).compactMap { line in
             let words = line.split(separator: " ")

@@ -24,7 +24,7 @@ package struct HostProvisioning: ProvisioningService {
 
     /// Creates the service. Its data are all replicated, since two agents may be asked at once.
     ///
-    /// - `routers`: reads the routers that this host uses.
+    /// - Parameter routers: reads the routers that this host uses.
     package init(
         claims: AddressClaims, stateStore: StateStore, configured: [Network],
         leases: DHCPLeaseFiles,

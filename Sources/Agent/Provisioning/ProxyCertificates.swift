@@ -32,7 +32,8 @@ package final class ProxyCertificates: Service {
 
     /// Reads the files once.
     ///
-    /// - `report`: called with the problem and remedy, and with `nil` if the files can be used.
+    /// - Parameter report: called with the problem and remedy, and with `nil` if the files can be
+    ///   used.
     package convenience init(
         _ files: Configuration.SmartProxy.Files, report: @escaping @Sendable ((any Error)?) -> Void
     ) {

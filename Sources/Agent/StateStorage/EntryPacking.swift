@@ -12,8 +12,8 @@ package enum EntryPacking {
     /// Splits elements, in order, into portions that fit one log entry each. An oversized element
     /// gets a portion of its own.
     ///
-    /// - `count`: how many elements a portion may have.
-    /// - `size`: an upper limit for the element's size in a command, in octets.
+    /// - Parameter count: how many elements a portion may have.
+    /// - Parameter size: an upper limit for the element's size in a command, in octets.
     package static func portions<Element>(
         of elements: some Collection<Element>, upTo count: Int = .max, size: (Element) -> Int
     ) -> [[Element]] {

@@ -24,7 +24,7 @@ package final class Latch: Sendable {
 
     /// Waits until the latch opens. Returns `false` after the timeout, or if the task is cancelled.
     ///
-    /// - `timeout`: `nil` for none.
+    /// - Parameter timeout: `nil` for none.
     package func wait(within timeout: Duration? = nil) async -> Bool {
         if let isOpen = state.withLock({ $0.isOpen }) { return isOpen }
         let signal = Signal()

@@ -88,8 +88,9 @@ extension StateStore: StateMachine {
 
     /// A snapshot of the state with this node as the only member, and its log index.
     ///
-    /// - `commands`: those of this node's log that are not applied yet.
-    /// - `serials`: the serials that secondaries have, so that the zones continue with later ones.
+    /// - Parameter commands: those of this node's log that are not applied yet.
+    /// - Parameter serials: the serials that secondaries have, so that the zones continue with
+    ///   later ones.
     package func alone(
         as node: NodeID, replica: UInt64, after commands: [StoredCommand],
         serials: [DomainName: SerialNumber], atSeconds seconds: UInt64

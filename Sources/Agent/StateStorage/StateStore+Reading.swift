@@ -37,8 +37,8 @@ extension StateStore {
     /// The term in which this node leads, if a majority confirms it now; otherwise `nil`. The
     /// state then has everything that was committed before the call.
     ///
-    /// - `settling`: how long a former leader may continue before it notices the new one. This time
-    ///   is waited first, unless this node is the only voter.
+    /// - Parameter settling: how long a former leader may continue before it notices the new one.
+    ///   This time is waited first, unless this node is the only voter.
     package func confirmedTerm(settling: Duration = .zero) async -> UInt64? {
         guard let log, log.lead.isOurs else { return nil }
         let lead = log.lead

@@ -6,8 +6,9 @@ import Threads
 extension StateStore {
     /// Submits commands that are applied together, and returns the outcome of each.
     ///
-    /// - `term`: the term in which this node leads; `nil` for commands that any node may submit.
-    /// - `covered`: other nodes whose guests the commands report.
+    /// - Parameter term: the term in which this node leads; `nil` for commands that any node may
+    ///   submit.
+    /// - Parameter covered: other nodes whose guests the commands report.
     @discardableResult
     package func submit(
         _ bodies: [Command.Body], atSeconds seconds: UInt64, underTerm term: UInt64? = nil,

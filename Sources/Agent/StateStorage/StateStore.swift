@@ -88,8 +88,8 @@ package actor StateStore {
 
     /// Creates a store, whose state is empty until a log is attached.
     ///
-    /// - `incarnation`: higher than at any earlier start of the node.
-    /// - `elapsed`: a clock that never goes back; `nil` for the system's.
+    /// - Parameter incarnation: higher than at any earlier start of the node.
+    /// - Parameter elapsed: a clock that never goes back; `nil` for the system's.
     package init(
         node: NodeID, incarnation: UInt64, elapsed: (@Sendable () -> Duration)? = nil,
         keepJournals: @escaping JournalReader = { _ in },

@@ -12,7 +12,7 @@ package struct TaskTimer: Sendable {
 
     /// Returns when the next check is due, or when the task is cancelled.
     ///
-    /// - `isIdle`: the last check found nothing to do, and nothing to wait for.
+    /// - Parameter isIdle: the last check found nothing to do, and nothing to wait for.
     package func pause(isIdle: Bool) async {
         if isIdle {
             let beat = Beat.next()

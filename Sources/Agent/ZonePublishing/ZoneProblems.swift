@@ -6,7 +6,7 @@ import Zones
 extension SigningHealth {
     /// Problems with signatures and keys, by zone.
     ///
-    /// - `knows`: whether this node has the secret with this number.
+    /// - Parameter knows: whether this node has the secret with this number.
     package func problems(
         knows: (UInt64) -> Bool = { _ in true }, nowSeconds: UInt64
     ) -> [Problem] {
@@ -22,7 +22,7 @@ extension SigningHealth {
     /// The zones that are served without their latest changes, each as the problem that it becomes
     /// if this node applies no signatures for minutes.
     ///
-    /// - `others`: the present problems, which may name the cause.
+    /// - Parameter others: the present problems, which may name the cause.
     package func outdatedZones(beside others: [Problem]) -> [Problem] {
         let unsigned = Set(others.filter { $0.code == .zoneNotSigned }.map(\.subject))
         let remedies = others.first { $0.code == .statesDiffer }?.remedies
@@ -105,8 +105,8 @@ extension Problem {
             remedies: [Remedy(.parentTask(of: tag, in: apex))])
     }
 
-    /// - `records`: the data of the DS records, as zone files have them.
-    /// - `isOfFormerKey`: one fits a key that is being replaced.
+    /// - Parameter records: the data of the DS records, as zone files have them.
+    /// - Parameter isOfFormerKey: one fits a key that is being replaced.
     static func dsMismatch(
         _ apex: DomainName, in parent: DomainName, records: [String], isOfFormerKey: Bool,
         isSigned: Bool
@@ -173,8 +173,8 @@ extension Problem {
             remedies: [remedy])
     }
 
-    /// - `round`: how many signed batches this host has applied.
-    /// - `remedies`: those of the cause, if it is known.
+    /// - Parameter round: how many signed batches this host has applied.
+    /// - Parameter remedies: those of the cause, if it is known.
     static func zoneOutdated(_ apex: DomainName, round: UInt64, remedies: [Remedy]?) -> Problem {
         let search = Remedy(
             "run `pipamctl cluster status`, which compares the hosts' data",

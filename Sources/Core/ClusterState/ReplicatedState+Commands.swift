@@ -16,7 +16,7 @@ extension ReplicatedState {
 
     /// Carries out one command.
     ///
-    /// - `node`: who proposed it; `nil` outside a log.
+    /// - Parameter node: who proposed it; `nil` outside a log.
     mutating func execute(_ command: Command, by node: NodeID?) -> CommandResult {
         defer {
             settleAddresses()

@@ -36,8 +36,9 @@ package enum SecretOrigin: Hashable, Sendable {
 
     /// How to make the agent use another secret.
     ///
-    /// - `what`: that secret in words, such as "a valid token".
-    /// - `provider`: the provider whose secret it is, if `pipamctl provider add` can change it.
+    /// - Parameter what: that secret in words, such as "a valid token".
+    /// - Parameter provider: the provider whose secret it is, if `pipamctl provider add` can change
+    ///   it.
     package func remedy(giving what: String, to provider: String? = nil) -> String {
         guard let place else { return "give \(what)" }
         guard case .clusterFile = self else {

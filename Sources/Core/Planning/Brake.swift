@@ -44,10 +44,11 @@ package struct Brake: Hashable, Sendable {
 
     /// Decides whether removals and changes in one zone pass.
     ///
-    /// - `asked`: how many are wanted now.
-    /// - `recent`: how many were done within the window, except forced ones.
-    /// - `entries`: how many entries of ours the zone had, with those removed within the window.
-    /// - `remaining`: how many entries of ours would be left.
+    /// - Parameter asked: how many are wanted now.
+    /// - Parameter recent: how many were done within the window, except forced ones.
+    /// - Parameter entries: how many entries of ours the zone had, with those removed within the
+    ///   window.
+    /// - Parameter remaining: how many entries of ours would be left.
     ///
     /// Returns why none of them pass; `nil` if all do.
     package func objection(

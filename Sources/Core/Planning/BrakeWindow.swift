@@ -25,7 +25,7 @@ extension Brake {
 
         /// Makes an empty window, or restores one.
         ///
-        /// - `events`: the `events` of the former one, in the same order.
+        /// - Parameter events: the `events` of the former one, in the same order.
         package init(events: [Event] = []) {
             self.events = events
         }
@@ -37,7 +37,7 @@ extension Brake {
 
         /// Records `count` changes at `now`, and drops events that have left the window.
         ///
-        /// - `now`: never less than the last time.
+        /// - Parameter now: never less than the last time.
         package mutating func add(_ count: Int, atSeconds now: UInt64) {
             prune(atSeconds: now)
             guard count > 0 else { return }

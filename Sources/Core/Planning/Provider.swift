@@ -22,8 +22,8 @@ package protocol Provider: Sendable {
 
     /// The entries of a zone, whoever owns them, at some places or all. Reads only.
     ///
-    /// - `zone`: a name from the survey.
-    /// - `places`: `nil` for the whole zone.
+    /// - Parameter zone: a name from the survey.
+    /// - Parameter places: `nil` for the whole zone.
     func read(
         _ zone: String, places: Set<Key.Place>?
     ) async throws(ProviderError) -> Reading<Key, Content>

@@ -1,7 +1,7 @@
 extension Problem {
     /// Work that keeps failing.
     ///
-    /// - `name`: one word for the work, by which the operator mutes the problem.
+    /// - Parameter name: one word for the work, by which the operator mutes the problem.
     package static func workFailing(
         _ name: String, _ summary: Phrase, reason: String, remedies: [Remedy]
     ) -> Problem {

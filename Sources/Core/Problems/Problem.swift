@@ -54,8 +54,8 @@ package struct Problem: Hashable, Sendable {
 
     /// Makes a problem.
     ///
-    /// - `message`: by default, the summary and the details.
-    /// - `remedies`: if empty, those that the code declares.
+    /// - Parameter message: by default, the summary and the details.
+    /// - Parameter remedies: if empty, those that the code declares.
     package init(
         _ code: ProblemCode, _ subject: Subject = .agent, _ summary: Phrase, details: Phrase? = nil,
         message: String? = nil, remedies: [Remedy] = [], items: [String] = [],

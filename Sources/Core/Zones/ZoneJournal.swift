@@ -115,7 +115,7 @@ extension ZoneJournal {
 
     /// Adds the changes up to the zone's present serial, and drops the oldest above the limit.
     ///
-    /// - `limitOctets`: what the whole zone takes in a transfer.
+    /// - Parameter limitOctets: what the whole zone takes in a transfer.
     mutating func append(_ changes: [Change], to zone: Zone, limitOctets: Int) {
         var octets = Self.authority(zone.soa, of: zone.apex)
         let removedOffset = octets.count

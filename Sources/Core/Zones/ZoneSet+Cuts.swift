@@ -41,8 +41,8 @@ extension ZoneSet {
     /// Changes some zones, and the delegations in outer zones that follow from them. Each zone that
     /// changes gets its next serial; returns the changes in canonical order.
     ///
-    /// - `divided`: zones in which the operator changed delegations of inner zones.
-    /// - `makeSteps`: gives the changes to make in one zone.
+    /// - Parameter divided: zones in which the operator changed delegations of inner zones.
+    /// - Parameter makeSteps: gives the changes to make in one zone.
     mutating func update(
         _ apexes: Set<DomainName>, dividing divided: Set<DomainName> = [],
         atSeconds seconds: UInt64, makeSteps: (inout ZoneSet, DomainName) -> [HeldSet]

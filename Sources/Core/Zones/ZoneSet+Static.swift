@@ -8,8 +8,8 @@ package import Records
 extension ZoneSet {
     /// The key under which a static set is stored.
     ///
-    /// - `zone`: the zone that the operator named, which need not exist yet; `nil` if none was
-    ///   named. DS records at a zone's name belong to the zone around it.
+    /// - Parameter zone: the zone that the operator named, which need not exist yet; `nil` if none
+    ///   was named. DS records at a zone's name belong to the zone around it.
     package func place(of key: RecordSetKey, in zone: DomainName? = nil) -> StaticKey {
         guard rules.separatesZones, let home = apex(of: key.owner) else { return StaticKey(key) }
         let parents = key.type == .ds && key.owner == home ? outerZone(of: home) : nil
@@ -21,7 +21,7 @@ extension ZoneSet {
 
     /// The static sets at one name, sorted by type.
     ///
-    /// - `zone`: as for `place`.
+    /// - Parameter zone: as for `place`.
     package func staticSets(at name: DomainName, in zone: DomainName? = nil) -> [RecordSet] {
         let types = Set(statics.types(at: name) + [.a, .ns, .aaaa, .ds]).sorted()
         return types.compactMap { type in
@@ -73,7 +73,7 @@ extension ZoneSet {
 
     /// Adds or changes a static zone; `nil` removes it. Takes effect at `configure`.
     ///
-    /// - `serial`: the serial to go on from; ignored for a zone that existed here before.
+    /// - Parameter serial: the serial to go on from; ignored for a zone that existed here before.
     package mutating func setStaticZone(
         _ zone: StaticZone?, at apex: DomainName, serial: SerialNumber? = nil
     ) {
@@ -106,7 +106,7 @@ extension ZoneSet {
 
     /// Why no guest can have a set at a name; `nil` if one can.
     ///
-    /// - `type`: the set's; `nil` for a guest that wants the whole name.
+    /// - Parameter type: the set's; `nil` for a guest that wants the whole name.
     package func obstacle(at name: DomainName, to type: RecordType? = nil) -> Withholding? {
         if fixed.names.contains(name) || zones[name] != nil { return .reserved(name) }
         if isTaken(name, from: type) { return .staticName(name) }
@@ -198,8 +198,8 @@ extension RecordType {
 extension ZoneSet {
     /// The guests that would lose what is published at a name.
     ///
-    /// - `type`: the type of the static set that would be added; `nil` for one that leaves guests
-    ///   nothing there.
+    /// - Parameter type: the type of the static set that would be added; `nil` for one that leaves
+    ///   guests nothing there.
     package func occupants(of name: DomainName, losingTo type: RecordType? = nil) -> Set<GuestID> {
         let type = rules.sharesNames ? type : nil
         let isLost = { (guests: RecordType) in

@@ -259,12 +259,12 @@ extension ZoneSet {
     /// Rebuilds the zones with new settings. A remaining zone gets its next serial only if its
     /// content changed.
     ///
-    /// - `hosts`: the hosts' names and addresses. Unless the settings exclude hosts, they are
-    ///   published, and serve as name servers if none are configured.
-    /// - `isOperators`: only static records changed, which the brake lets through.
-    /// - `sightings`: the held record sets that the new rules exempt from the brake; `nil` if the
-    ///   rules are unchanged.
-    /// - `change`: the change to the cluster's settings; `nil` if they are unchanged.
+    /// - Parameter hosts: the hosts' names and addresses. Unless the settings exclude hosts, they
+    ///   are published, and serve as name servers if none are configured.
+    /// - Parameter isOperators: only static records changed, which the brake lets through.
+    /// - Parameter sightings: the held record sets that the new rules exempt from the brake; `nil`
+    ///   if the rules are unchanged.
+    /// - Parameter change: the change to the cluster's settings; `nil` if they are unchanged.
     package mutating func configure(
         _ settings: ZoneSettings, hosts: [ZoneSettings.NameServer], isOperators: Bool = false,
         believing sightings: Set<RecordSetKey>? = nil, after change: SettingsChange? = nil,
@@ -286,8 +286,8 @@ extension ZoneSet {
 
     /// Rebuilds the zones without new serials, for claims already published under the present ones.
     ///
-    /// - `brakes`: their state at these serials.
-    /// - `journals`: how the zones came to their serials.
+    /// - Parameter brakes: their state at these serials.
+    /// - Parameter journals: how the zones came to their serials.
     package mutating func restore(
         _ settings: ZoneSettings, hosts: [ZoneSettings.NameServer],
         brakes: [DomainName: ZoneBrake] = [:], journals: [DomainName: ZoneJournal] = [:]

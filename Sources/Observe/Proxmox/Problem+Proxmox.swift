@@ -38,7 +38,7 @@ extension Problem {
 
     /// Creates the problem for a poll of the Proxmox API that failed as a whole.
     ///
-    /// - `token`: where the token's secret came from, if that is known.
+    /// - Parameter token: where the token's secret came from, if that is known.
     package init(failure error: ProxmoxError, token: SecretOrigin? = nil) {
         self.init(
             .apiFailing, .agent, error.summary, message: "\(error)",

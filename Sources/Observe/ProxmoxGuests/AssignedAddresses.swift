@@ -31,7 +31,7 @@ package struct AssignedAddresses: Hashable, Sendable {
     /// to a bridge outside the zone no longer has its address there. Proxmox assigns an address of
     /// every subnet, also to a container that never asks for it.
     ///
-    /// - `zone`: returns the zone of a bridge, `nil` if it is no vnet.
+    /// - Parameter zone: returns the zone of a bridge, `nil` if it is no vnet.
     package func addresses(
         of guest: GuestConfiguration, zone: (String) -> String?
     ) -> [String: [InterfaceAddress]] {

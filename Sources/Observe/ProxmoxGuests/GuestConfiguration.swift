@@ -38,7 +38,7 @@ package struct GuestConfiguration: Hashable, Sendable {
 
     /// Reads the present values, not those that wait for a restart or belong to a snapshot.
     ///
-    /// - `values`: by key ("net0"), the notes decoded.
+    /// - Parameter values: by key ("net0"), the notes decoded.
     package init(_ values: [String: String], digest: String = "", kind: Guest.Kind) {
         self.digest = digest.cut(toOctets: Bounds.text)
         name = values[kind == .qemu ? "name" : "hostname"].map(\.trimmed)

@@ -42,7 +42,7 @@ extension [ObservedInterface] {
     /// Drops the temporary IPv6 addresses of Windows (RFC 8981), which reports them as /128 beside
     /// the lasting /64. Elsewhere such an address is a lease of DHCPv6.
     ///
-    /// - `isWindows`: the guest's configuration says so. The name of its loopback does too.
+    /// - Parameter isWindows: the guest's configuration says so. The name of its loopback does too.
     package func withoutTemporaryAddresses(isWindows: Bool) -> [ObservedInterface] {
         guard isWindows || contains(where: { $0.name.hasPrefix("Loopback Pseudo-Interface") })
         else { return self }

@@ -30,7 +30,7 @@ extension CIDR {
 extension SDNEntry {
     /// Parses an entry of SDN's IPAM; `nil` without an address and a zone.
     ///
-    /// - `value`: returns the text of a key such as "mac".
+    /// - Parameter value: returns the text of a key such as "mac".
     package init?(ip: String?, zone: String?, value: (String) -> String?) {
         guard let address = ip.flatMap({ IPAddress($0) }), let zone else { return nil }
         self.init(

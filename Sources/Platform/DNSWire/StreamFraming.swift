@@ -16,7 +16,7 @@ package enum StreamFraming {
 
     /// Finds the first message in the octets that were received and not yet consumed.
     ///
-    /// - `limit`: the longest message that is accepted, in octets.
+    /// - Parameter limit: the longest message that is accepted, in octets.
     package static func head(of octets: Span<UInt8>, limit: Int) -> Head {
         guard octets.count >= lengthOctets else { return .incomplete }
         let length = Int(octets[0]) << 8 | Int(octets[1])

@@ -38,7 +38,8 @@ package struct TSIGAnswers: Sendable {
 
     /// Verifies the next message. Its content may be used once `isComplete` is true.
     ///
-    /// - `signatureOffset`: where the TSIG record begins, the last one of the message; `nil`
+    /// - Parameter signatureOffset: where the TSIG record begins, the last one of the message;
+    ///   `nil`
     /// without one.
     package mutating func verify(
         _ message: Span<UInt8>, signatureOffset: Int?, atSeconds seconds: UInt64

@@ -109,7 +109,7 @@ package enum TSIGVerifier {
 
     /// Verifies a request whose TSIG record begins at an offset.
     ///
-    /// - `key`: returns the key with a name in wire form; `nil` if it is unknown.
+    /// - Parameter key: returns the key with a name in wire form; `nil` if it is unknown.
     package static func verify(
         _ message: Span<UInt8>, signatureOffset: Int, atSeconds seconds: UInt64,
         key: ([UInt8]) -> TSIGKey?

@@ -47,8 +47,8 @@ package struct ChildProgram: Sendable {
     /// Runs the program until it ends, with English messages. Throws if it cannot
     /// be started or takes longer than `deadline`.
     ///
-    /// - `input`: its standard input, which it has to read before it prints much.
-    /// - `inheritsEnvironment`: false keeps this program's variables from it.
+    /// - Parameter input: its standard input, which it has to read before it prints much.
+    /// - Parameter inheritsEnvironment: false keeps this program's variables from it.
     package func execute(
         _ arguments: [String], input: [UInt8]? = nil, deadline: Duration,
         inheritsEnvironment: Bool = true

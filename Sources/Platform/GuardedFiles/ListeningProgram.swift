@@ -18,7 +18,7 @@ package enum ListeningProgram {
     /// The program that listens on a port at this address, or at all addresses. Others may have the
     /// same port on other addresses, such as systemd-resolved with 127.0.0.53 port 53.
     ///
-    /// - `address`: its 4 or 16 octets.
+    /// - Parameter address: its 4 or 16 octets.
     package static func name(
         at address: [UInt8], port: UInt16, isUDP: Bool, processes: String = "/proc"
     ) -> String? {

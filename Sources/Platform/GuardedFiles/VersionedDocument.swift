@@ -28,7 +28,7 @@ extension VersionedDocument {
     /// Reads the content of the file `path`. Throws if it is damaged, of another version or wrong
     /// in itself.
     ///
-    /// - `remedy`: what the error advises to do about a damaged file.
+    /// - Parameter remedy: what the error advises to do about a damaged file.
     package init(octets: [UInt8], path: String, remedy: String) throws(OperationError) {
         let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .convertFromSnakeCase

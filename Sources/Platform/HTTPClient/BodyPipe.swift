@@ -17,7 +17,7 @@ final class BodyPipe: Sendable {
     private let state = Mutex(State())
     private let resume: @Sendable () -> Void
 
-    /// - `resume`: makes libcurl hand over again what did not fit.
+    /// - Parameter resume: makes libcurl hand over again what did not fit.
     init(resume: @escaping @Sendable () -> Void) {
         self.resume = resume
     }

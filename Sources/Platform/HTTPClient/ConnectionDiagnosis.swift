@@ -12,8 +12,8 @@ struct ConnectionDiagnosis {
     /// The TCP port at which the host refused the connection.
     private(set) var closedPort: Int?
 
-    /// - `text`: libcurl's description of the error.
-    /// - `systemError`: the `errno` of the last attempt to connect, 0 if there was none.
+    /// - Parameter text: libcurl's description of the error.
+    /// - Parameter systemError: the `errno` of the last attempt to connect, 0 if there was none.
     init(
         _ code: CURLcode, text: String, url: ParsedURL, unixSocket: String?, systemError: Int32
     ) {

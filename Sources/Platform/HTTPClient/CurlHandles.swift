@@ -64,7 +64,7 @@ final class EasyHandles {
     private let maximumIdle: Int
     private var idle: [UnsafeMutableRawPointer] = []
 
-    /// - `maximumIdle`: how many unused handles are kept; further ones are freed.
+    /// - Parameter maximumIdle: how many unused handles are kept; further ones are freed.
     init(maximumIdle: Int) {
         self.maximumIdle = maximumIdle
     }

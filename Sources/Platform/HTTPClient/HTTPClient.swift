@@ -42,7 +42,7 @@ package final class HTTPClient: Sendable {
     /// `maximumResponseOctets` limits only the body of an unsuccessful answer, which is returned
     /// with the answer.
     ///
-    /// - `consume`: returns `false` to end the exchange; then `cancelled` is thrown.
+    /// - Parameter consume: returns `false` to end the exchange; then `cancelled` is thrown.
     package func receive(
         _ request: HTTPRequest, consume: ([UInt8]) async -> Bool
     ) async throws(HTTPError) -> HTTPResponse {

@@ -1,7 +1,7 @@
 extension String {
     /// The text as a part of a URL's path or query (RFC 3986 section 2.1).
     ///
-    /// - `kept`: characters that are not encoded, besides letters, digits and "-._~".
+    /// - Parameter kept: characters that are not encoded, besides letters, digits and "-._~".
     package func percentEncoded(keeping kept: String = "") -> String {
         let digits = Array("0123456789ABCDEF".utf8)
         let plain = Set("-._~".utf8).union(kept.utf8)

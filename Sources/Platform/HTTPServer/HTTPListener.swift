@@ -48,7 +48,8 @@ package struct HTTPListener: Sendable {
 
     /// Configures the listener; `run` starts to listen.
     ///
-    /// - `identify`: finds the process at the other end of a unix socket, by the descriptor of
+    /// - Parameter identify: finds the process at the other end of a unix socket, by the descriptor
+    ///   of
     /// ours.
     package init(
         limits: Limits, tls: ListenerTLS? = nil, logger: Logger,
@@ -76,7 +77,8 @@ package struct HTTPListener: Sendable {
     /// Accepts connections at a TCP address until the task is cancelled. `whenListening` gets the
     /// port. Throws `ListeningError` if the address cannot be listened at.
     ///
-    /// - `isIPv6Only`: for an address of IPv6. Otherwise `::` accepts IPv4 too, and takes the port
+    /// - Parameter isIPv6Only: for an address of IPv6. Otherwise `::` accepts IPv4 too, and takes
+    ///   the port
     /// from every address of IPv4.
     package func run(
         host: String, port: Int, isIPv6Only: Bool = false, whenListening: @Sendable (Int) -> Void

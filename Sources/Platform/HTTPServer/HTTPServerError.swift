@@ -19,7 +19,8 @@ package struct ListeningError: Error, Hashable, Sendable {
 
     /// The place and the problem, in words for people.
     ///
-    /// - `holder`: the name of the program that listens at a port; `nil` if it cannot be found out.
+    /// - Parameter holder: the name of the program that listens at a port; `nil` if it cannot be
+    ///   found out.
     package func problem(holder: (UInt16) -> String?) -> String {
         let place = (host.contains(":") ? "[\(host)]" : host) + ":\(port)"
         switch code {

@@ -15,9 +15,9 @@ package struct ListenerTLS: Sendable {
 
     /// Configures TLS for a listener's connections.
     ///
-    /// - `context`: the context for a new connection; `nil` closes the connection.
-    /// - `handshakeTimeout`: how long a handshake may take before the connection is closed.
-    /// - `redirectsPlainHTTP`: requests without TLS are sent on to HTTPS at the same port.
+    /// - Parameter context: the context for a new connection; `nil` closes the connection.
+    /// - Parameter handshakeTimeout: how long a handshake may take before the connection is closed.
+    /// - Parameter redirectsPlainHTTP: requests without TLS are sent on to HTTPS at the same port.
     package init(
         handshakeTimeout: Duration, redirectsPlainHTTP: Bool = false,
         context: @escaping @Sendable () -> TLSContext?

@@ -9,7 +9,7 @@ package struct PathTemplate: Hashable, Sendable {
 
     /// Extracts a path's decoded variables; `nil` if the path does not match or cannot be decoded.
     ///
-    /// - `isForm`: whether a plus sign stands for a blank, as some clients write it.
+    /// - Parameter isForm: whether a plus sign stands for a blank, as some clients write it.
     package func match(_ path: Substring, isForm: Bool = false) -> [String: String]? {
         let parts = path.split(separator: "/", omittingEmptySubsequences: false)
         guard parts.count == segments.count else { return nil }

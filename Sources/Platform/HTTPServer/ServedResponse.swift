@@ -21,7 +21,7 @@ package struct ServedResponse: Sendable {
 
     /// A whole answer.
     ///
-    /// - `type`: the media type of the body; `nil` for no Content-Type.
+    /// - Parameter type: the media type of the body; `nil` for no Content-Type.
     package init(_ octets: [UInt8], type: String?, status: Int = 200) {
         self.status = status
         headers = type.map { [("Content-Type", $0)] } ?? []
@@ -30,7 +30,8 @@ package struct ServedResponse: Sendable {
 
     /// A stream, which lasts as long as its client reads.
     ///
-    /// - `endsWithClient`: whether writing is cancelled when the client leaves; the body of the
+    /// - Parameter endsWithClient: whether writing is cancelled when the client leaves; the body of
+    ///   the
     /// request is then discarded.
     package init(type: String, endsWithClient: Bool, stream: @escaping Writing) {
         status = 200

@@ -6,7 +6,7 @@ package enum Prose {
     /// Wraps a paragraph to `width`, if given, and ends it with a newline. The text must not
     /// contain a shell command, which could not be pasted once it is split over two lines.
     ///
-    /// - `hanging`: how much further the lines after the first are indented.
+    /// - Parameter hanging: how much further the lines after the first are indented.
     package static func paragraph(
         _ text: String, indentation: Int = 0, hanging: Int = 0,
         width: Int? = TableLayout.current.width

@@ -75,8 +75,8 @@ struct ColumnFit {
 
     /// The width of each column; `nil` for one that is left out.
     ///
-    /// - `room`: the length of a line in characters.
-    /// - `keepsAll`: leave none out, even if the line gets too long.
+    /// - Parameter room: the length of a line in characters.
+    /// - Parameter keepsAll: leave none out, even if the line gets too long.
     func fitted(to room: Int, keepsAll: Bool) -> [Int?] {
         var kept = order
         while true {

@@ -15,12 +15,15 @@ package struct TextTable: Sendable {
 
     /// Makes an empty table.
     ///
-    /// - `head`: the columns' names.
-    /// - `minor`: the columns that are narrowed and left out first if there is no room for all, the
+    /// - Parameter head: the columns' names.
+    /// - Parameter minor: the columns that are narrowed and left out first if there is no room for
+    ///   all, the
     /// least important one first. The others follow from right to left.
-    /// - `whole`: the columns of names and addresses, which are never cut off or left out. If there
+    /// - Parameter whole: the columns of names and addresses, which are never cut off or left out.
+    ///   If there
     /// is no room, they go on in further lines.
-    /// - `message`: a column of sentences, and the column that says what they are about. Sentences
+    /// - Parameter message: a column of sentences, and the column that says what they are about.
+    ///   Sentences
     /// that are cut off in the table are repeated in full below it.
     package init(
         _ head: String..., minor: [String] = [], whole: [String] = [],

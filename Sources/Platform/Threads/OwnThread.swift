@@ -11,7 +11,7 @@ package final class OwnThread: Sendable {
 
     /// Runs the body on a new thread. Call `join` or `detach` once.
     ///
-    /// - `name`: used in errors; tools such as `top -H` show its first 15 octets.
+    /// - Parameter name: used in errors; tools such as `top -H` show its first 15 octets.
     package init(
         _ name: String, _ body: @escaping @Sendable () -> Void
     ) throws(OwnThreadError) {

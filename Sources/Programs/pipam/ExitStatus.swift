@@ -16,7 +16,7 @@ extension ExitCode {
 
 /// Runs a command. If it fails, prints the error, and ends with status 1.
 ///
-/// - `asJSON`: print the error as JSON on standard output too.
+/// - Parameter asJSON: print the error as JSON on standard output too.
 func failing(asJSON: Bool = false, _ body: () async throws -> Void) async throws {
     // If a reader closes a pipe early, the write fails instead of ending the process.
     signal(SIGPIPE, SIG_IGN)

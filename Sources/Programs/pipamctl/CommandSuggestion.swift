@@ -129,7 +129,7 @@ struct CommandSuggestion {
 
     /// The option to suggest for an unexpected argument, if it would be valid as a name or a zone.
     ///
-    /// - `mistake`: ArgumentParser's message.
+    /// - Parameter mistake: ArgumentParser's message.
     static func option(
         in arguments: [String], _ mistake: String, of root: any ParsableCommand.Type
     ) -> String? {

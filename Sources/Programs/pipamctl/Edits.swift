@@ -31,7 +31,7 @@ struct EditDialog: ParsableArguments {
     /// Sends the edit and prints the result. On a terminal, first shows a dry run and asks for
     /// confirmation.
     ///
-    /// - `makeCall`: gets whether it is a dry run, and the answer that was shown, if any.
+    /// - Parameter makeCall: gets whether it is a dry run, and the answer that was shown, if any.
     func run(
         _ common: CommonOptions,
         _ makeCall: (Bool, EditAnswer?) throws -> ControlCall<EditAnswer>

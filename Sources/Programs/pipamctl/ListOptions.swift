@@ -84,7 +84,7 @@ struct ListOptions: ParsableArguments {
 
     /// Sends a request, and prints the answer as the options ask.
     ///
-    /// - `isFiltered`: an option of the command itself narrows the list.
+    /// - Parameter isFiltered: an option of the command itself narrows the list.
     func show<Answer: ListAnswer>(
         _ call: ControlCall<Answer>, _ common: CommonOptions, isFiltered: Bool = false
     ) async throws {

@@ -5,7 +5,7 @@ extension IPAMPlanRequest {
     /// Maps each address, by its key at the IPAM server, to the guest that holds it. If two routing
     /// domains share a key, a guest that still exists wins, then the lowest VMID.
     ///
-    /// - `key`: `nil` if the server has none for an address.
+    /// - Parameter key: `nil` if the server has none for an address.
     package func holders<Key: Hashable>(
         by key: (ScopedAddress) -> Key?
     ) -> [Key: GuestID] {

@@ -30,9 +30,9 @@ package struct FieldMerge<Field: InventoryField>: Sendable {
 
     /// Compares an object's current fields with the wanted ones.
     ///
-    /// - `wanted`: the values that pipam would write.
-    /// - `written`: what we wrote last, by field, as digests.
-    /// - `isTakenOver`: somebody else made the object; facts are ours from now on.
+    /// - Parameter wanted: the values that pipam would write.
+    /// - Parameter written: what we wrote last, by field, as digests.
+    /// - Parameter isTakenOver: somebody else made the object; facts are ours from now on.
     package init(
         current: Values, wanted: Values, written: [String: String], isTakenOver: Bool = false
     ) {
@@ -79,7 +79,7 @@ extension InventoryField {
     /// Whether nobody has edited the field. This decides both whether pipam may change the field
     /// and whether it may delete the object.
     ///
-    /// - `last`: the digest of what pipam wrote there last; `nil` if it wrote nothing.
+    /// - Parameter last: the digest of what pipam wrote there last; `nil` if it wrote nothing.
     package func isUntouched(_ now: String, since last: String?) -> Bool {
         guard let last else { return now.isEmpty || now == initial }
         return now.isEmpty && isFreeWhenEmpty

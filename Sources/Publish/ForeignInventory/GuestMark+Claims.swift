@@ -21,7 +21,7 @@ extension GuestMark {
 extension GuestMark {
     /// Describes, for messages, the owner of an object that has another cluster's mark.
     ///
-    /// - `cluster`: that cluster's name at the server; `nil` if it is not known.
+    /// - Parameter cluster: that cluster's name at the server; `nil` if it is not known.
     package func owner(in cluster: String? = nil) -> String {
         (isClaim ? "a claim" : "guest \(number)")
             + " of " + (cluster.map { "the cluster \($0)" } ?? "another pipam cluster")

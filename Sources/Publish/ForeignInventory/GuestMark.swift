@@ -9,8 +9,8 @@ package struct GuestMark: Hashable, Sendable {
 
     /// The mark of a guest's objects.
     ///
-    /// - `cluster`: the cluster whose marks we write. After a restore, that is the lost one, not
-    ///   the guest's own.
+    /// - Parameter cluster: the cluster whose marks we write. After a restore, that is the lost
+    ///   one, not the guest's own.
     package init(_ id: GuestID, of cluster: ClusterID) {
         text = "\(cluster)/\(id.vmid)/\(id.incarnation)"
     }
@@ -44,7 +44,7 @@ package struct GuestMark: Hashable, Sendable {
 
     /// The guest that the mark names; `nil` if it is another cluster's or names none.
     ///
-    /// - `own`: the cluster that the guests are in now, which differs after a restore.
+    /// - Parameter own: the cluster that the guests are in now, which differs after a restore.
     package func guest(in cluster: ClusterID, now own: ClusterID) -> GuestID? {
         let parts = text.split(separator: "/", maxSplits: 2, omittingEmptySubsequences: false)
         guard parts.count == 3, belongs(to: cluster), let number = UInt32(parts[1]) else {
@@ -57,7 +57,7 @@ package struct GuestMark: Hashable, Sendable {
 extension IPAMPlanRequest {
     /// The guest that a mark names, as the agent knows it; `nil` if it is another cluster's.
     ///
-    /// - `cluster`: whose marks we write.
+    /// - Parameter cluster: whose marks we write.
     package func guest(named mark: GuestMark, in cluster: ClusterID) -> GuestID? {
         let known = guests.keys.first ?? only?.first ?? leftOut.first
         return mark.guest(in: cluster, now: known?.cluster ?? cluster)

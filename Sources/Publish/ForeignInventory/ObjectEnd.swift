@@ -21,7 +21,7 @@ package enum ObjectEnd: Sendable {
 extension IPAMPlanRequest {
     /// Why a guest's leftover objects are to be removed; `nil` if they have to stay for now.
     ///
-    /// - `guest`: `nil` for a mark that names none.
+    /// - Parameter guest: `nil` for a mark that names none.
     package func end(of guest: GuestID?) -> ObjectEnd? {
         switch purpose {
         case .adopt: return nil
@@ -39,8 +39,8 @@ extension IPAMPlanRequest {
 extension ObjectEnd {
     /// Why an object only loses its mark; `nil` if it is deleted or, with `disowned`, stays ours.
     ///
-    /// - `adoption`: why it does not count as created by us; `nil` if it does.
-    /// - `addition`: what people added to it; `nil` if nothing.
+    /// - Parameter adoption: why it does not count as created by us; `nil` if it does.
+    /// - Parameter addition: what people added to it; `nil` if nothing.
     package func reasonToRelease(adoption: String?, addition: String?) -> String? {
         switch self {
         case .gone, .cleaned: adoption ?? addition

@@ -42,7 +42,7 @@ package struct Cuts: Sendable {
     /// Records the cut that an NS or DNAME set makes. A name with NS and DNAME records is
     /// delegated: a server looks for NS first (RFC 1034 section 4.3.2, RFC 6672 section 3.2).
     ///
-    /// - `names`: the name servers of an NS record set.
+    /// - Parameter names: the name servers of an NS record set.
     package mutating func recordSet(_ key: RecordSetKey, hosts names: [DomainName] = []) {
         if key.type == .ns, key.owner != apex {
             points[key.owner] = .delegation

@@ -32,9 +32,10 @@ package enum RegistryEntry: Hashable, Sendable {
     /// Classifies a record set found at the name of a TXT mark, and returns it with the key of the
     /// marked set; `nil` if the name is not a mark's, or the set is neither TXT nor CNAME.
     ///
-    /// - `text`: the presentation form of the set's only record; `nil` if it cannot be a mark.
-    /// - `ttlSeconds`: `nil` if the server shows a TTL that DNS does not have.
-    /// - `interim`: see `Sealer`.
+    /// - Parameter text: the presentation form of the set's only record; `nil` if it cannot be a
+    ///   mark.
+    /// - Parameter ttlSeconds: `nil` if the server shows a TTL that DNS does not have.
+    /// - Parameter interim: see `Sealer`.
     package static func read(
         _ found: RecordSetKey, text: String?, ttlSeconds: UInt32?, cluster: ClusterID,
         interim: ClusterID? = nil

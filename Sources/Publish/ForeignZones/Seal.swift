@@ -76,8 +76,8 @@ package struct Sealer: ~Copyable {
 
     /// Creates a sealer for our cluster's marks.
     ///
-    /// - `cluster`: whose marks we write.
-    /// - `interim`: whose marks we wrote before a backup was restored; they stay ours.
+    /// - Parameter cluster: whose marks we write.
+    /// - Parameter interim: whose marks we wrote before a backup was restored; they stay ours.
     package init(cluster: ClusterID, interim: ClusterID? = nil) {
         self.interim = interim
         clusterText = "\(cluster)"

@@ -16,7 +16,8 @@ package final class DNSServer: Sendable {
     /// with these in the order of the settings, those for TLS last, and the ports that the kernel
     /// chose.
     ///
-    /// - `identity`: what is shown over TLS. While it is empty, connections there are closed.
+    /// - Parameter identity: what is shown over TLS. While it is empty, connections there are
+    ///   closed.
     package init(
         settings: NameserverSettings, store: ZoneStore,
         identity: ServedIdentity = ServedIdentity(),

@@ -16,8 +16,8 @@ package struct NetBoxDefaults: Hashable, Sendable {
 
     /// Creates the defaults from the operator's settings.
     ///
-    /// - `values`: by NetBox's name for a field, or that of a custom field. A value that is another
-    ///   object is its slug or name.
+    /// - Parameter values: by NetBox's name for a field, or that of a custom field. A value that is
+    ///   another object is its slug or name.
     package init(_ values: [String: String] = [:]) {
         self.values = values
     }

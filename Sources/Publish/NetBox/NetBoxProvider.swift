@@ -136,7 +136,7 @@ package actor NetBoxProvider: IPAMProvider {
 
     /// Whether the rows of some guests are enough to plan for them.
     ///
-    /// - `shown`: those of `marks` whose guests NetBox should show.
+    /// - Parameter shown: those of `marks` whose guests NetBox should show.
     private func suffices(
         _ view: NetBoxView, for marks: Set<GuestMark>, _ shown: Set<GuestMark>
     ) -> Bool {

@@ -9,7 +9,8 @@ package struct ProviderServer: Sendable {
 
     /// Names the server for error messages.
     ///
-    /// - `section`: the section of the configuration that has its URL, such as "ipam.netbox".
+    /// - Parameter section: the section of the configuration that has its URL, such as
+    ///   "ipam.netbox".
     package init(_ product: String, section: String) {
         self.product = product
         self.section = section
@@ -38,8 +39,8 @@ package struct ProviderServer: Sendable {
 
     /// Throws if an answer redirects, with the URL that should be configured if that is known.
     ///
-    /// - `base`: the URL of the settings, without a slash at its end.
-    /// - `path`: the request's path below `base`, with a slash at its start.
+    /// - Parameter base: the URL of the settings, without a slash at its end.
+    /// - Parameter path: the request's path below `base`, with a slash at its start.
     package func checkPlace(
         of response: HTTPResponse, from base: String, path: String
     ) throws(ProviderError) {

@@ -11,8 +11,8 @@ package struct Redirection {
 
     /// Parses a redirect; `nil` if the response is not one.
     ///
-    /// - `base`: the URL of the settings, without a slash at its end.
-    /// - `path`: the path of the request below `base`, with a slash at its start.
+    /// - Parameter base: the URL of the settings, without a slash at its end.
+    /// - Parameter path: the path of the request below `base`, with a slash at its start.
     package init?(_ response: HTTPResponse, from base: String, path: String) {
         guard (300...399).contains(response.status) else { return nil }
         let location = Self.withoutQuery(response.header("Location") ?? "")

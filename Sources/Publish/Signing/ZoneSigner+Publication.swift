@@ -57,10 +57,10 @@ extension ZoneSigner {
     /// was applied, call this again as long as sets are open or `nextDueSeconds` is not later than
     /// now.
     ///
-    /// - `open`: the keys of the sets whose plain form differs from what was published.
-    /// - `serial`: the new serial of the SOA record.
-    /// - `isServed`: the zone is served signed; as long as it is not, the order of changes does not
-    ///   matter.
+    /// - Parameter open: the keys of the sets whose plain form differs from what was published.
+    /// - Parameter serial: the new serial of the SOA record.
+    /// - Parameter isServed: the zone is served signed; as long as it is not, the order of changes
+    ///   does not matter.
     package mutating func publication(
         of open: Set<RecordSetKey>, in content: Content, round: UInt64, serial: SerialNumber,
         isServed: Bool, setLimit: Int = ZoneSigner.setLimit, atSeconds seconds: UInt64
@@ -94,7 +94,7 @@ extension ZoneSigner {
 
     /// Completes `caches` after a publication, and drops the times that have passed everywhere.
     ///
-    /// - `isBeginning`: the zone is served signed from this publication on.
+    /// - Parameter isBeginning: the zone is served signed from this publication on.
     private mutating func updateCaches(isBeginning: Bool, atSeconds seconds: UInt64) {
         let policy = signer.ring.policy
         if isBeginning {

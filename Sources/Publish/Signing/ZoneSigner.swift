@@ -17,8 +17,8 @@ package struct ZoneSigner: Sendable {
 
         /// Wraps the two lookups of record sets.
         ///
-        /// - `plain`: a set as guests, hosts and the operator want it.
-        /// - `published`: a set with its signatures, as it was published last.
+        /// - Parameter plain: a set as guests, hosts and the operator want it.
+        /// - Parameter published: a set with its signatures, as it was published last.
         package init(
             plain: @escaping (RecordSetKey) -> RecordSet?,
             published: @escaping (RecordSetKey) -> RecordSet?
@@ -56,11 +56,13 @@ package struct ZoneSigner: Sendable {
 
     /// Builds a signer from a zone's published sets, which takes a second for some 100,000 names.
     ///
-    /// - `opened`: every key that signs. Those that wait for their turn or were replaced may be
-    ///   missing, unless they sign keys.
-    /// - `published`: everything that was published of the zone; nothing before the first time.
-    /// - `caches`: as the last publication gave them; `nil` if it had none.
-    /// - `formerTTLSeconds`: the longest TTL of earlier sets that `caches` does not know of.
+    /// - Parameter opened: every key that signs. Those that wait for their turn or were replaced
+    ///   may be missing, unless they sign keys.
+    /// - Parameter published: everything that was published of the zone; nothing before the first
+    ///   time.
+    /// - Parameter caches: as the last publication gave them; `nil` if it had none.
+    /// - Parameter formerTTLSeconds: the longest TTL of earlier sets that `caches` does not know
+    ///   of.
     package init(
         apex: DomainName, policy: SigningPolicy, keys: [ZoneKey], opened: [OpenedKey],
         published: [RecordSetKey: RecordSet], caches: CacheHorizon? = nil,

@@ -39,9 +39,10 @@ package struct ControlAuthor: Codable, Hashable, Sendable {
 extension ControlAuthor {
     /// The author behind the process at the other end of a socket.
     ///
-    /// - `claimed`: the number of the user who had logged in, as the client says; trusted from root
+    /// - Parameter claimed: the number of the user who had logged in, as the client says; trusted
+    ///   from root
     /// only.
-    /// - `remote`: the user that the process acts for.
+    /// - Parameter remote: the user that the process acts for.
     init(_ peer: SocketPeer, claimed: UInt32?, route: Route, for remote: RemoteUser? = nil) {
         if let remote {
             self.init(user: User(number: peer.user, name: remote.name), request: route.words)

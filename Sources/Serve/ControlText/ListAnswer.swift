@@ -34,7 +34,7 @@ extension ListAnswer {
 
     /// A line with the names of the fields, and one for each item.
     ///
-    /// - `chosen`: the fields to print; `nil` for the usual ones.
+    /// - Parameter chosen: the fields to print; `nil` for the usual ones.
     package func csv(_ chosen: [String]?) -> String {
         let columns = (chosen ?? Self.usualFields).compactMap(Self.fields.firstIndex)
         return ([Self.fields] + values).map { row in

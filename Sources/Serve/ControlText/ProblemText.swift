@@ -28,7 +28,7 @@ extension [ReportedProblem] {
     /// For a terminal: what is wrong, and below it what to do. Problems with one remedy share a
     /// paragraph. Each begins with an empty line.
     ///
-    /// - `pointsOn`: names the command that says more about a guest.
+    /// - Parameter pointsOn: names the command that says more about a guest.
     func paragraphs(pointsOn: Bool = true) -> String {
         var groups: [(summaries: [String], first: ReportedProblem.Explanation)] = []
         for problem in self {

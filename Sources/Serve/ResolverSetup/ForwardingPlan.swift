@@ -47,8 +47,9 @@ package struct ForwardingPlan: Hashable, Sendable {
     /// Selects the zones and agents for a recipe. Throws `unavailable` if there are no zones or no
     /// agents.
     ///
-    /// - `guestsOnly`: networks in which nobody but guests has a name. A resolver that forwards
-    ///   another reverse zone would lose the names that the router has for phones and laptops.
+    /// - Parameter guestsOnly: networks in which nobody but guests has a name. A resolver that
+    ///   forwards another reverse zone would lose the names that the router has for phones and
+    ///   laptops.
     package init(_ answer: ForwardingAnswer, guestsOnly: [CIDR]) throws(ControlError) {
         let named = answer.zones.map { zone in
             Zone(

@@ -9,7 +9,7 @@ struct ProxyAccess: Sendable {
 
     /// Throws if the client may not use the module.
     ///
-    /// - `path`: the path within the module.
+    /// - Parameter path: the path within the module.
     func check(_ client: ServedRequest.Client, path: Substring) async throws(ProxyFailure) {
         if let trustedHosts {
             let name = try await name(of: client).lowercased()

@@ -30,11 +30,13 @@ package struct SmartProxyServer: Service {
     private let whenListening: @Sendable (Endpoint, _ isTLS: Bool) -> Void
 
     /// Creates a server that passes Foreman's requests to `service`.
-    /// - `tls`: our certificate for HTTPS, and the CAs of clients.
-    /// - `log`: keeps the last requests.
-    /// - `isReady`: asked before each request, which gets 503 unless the agent has its state.
-    /// - `holder`: the name of the program that listens at a port; `nil` if it cannot be found out.
-    /// - `whenListening`: called for each endpoint when clients can connect.
+    /// - Parameter tls: our certificate for HTTPS, and the CAs of clients.
+    /// - Parameter log: keeps the last requests.
+    /// - Parameter isReady: asked before each request, which gets 503 unless the agent has its
+    ///   state.
+    /// - Parameter holder: the name of the program that listens at a port; `nil` if it cannot be
+    ///   found out.
+    /// - Parameter whenListening: called for each endpoint when clients can connect.
     package init(
         service: any ProvisioningService, settings: SmartProxySettings, tls: ListenerTLS,
         log: RequestLog, logger: Logger, isReady: @escaping @Sendable () async -> Bool = { true },

@@ -130,7 +130,7 @@ struct WebResponder: Sendable {
     /// Authenticates a request. A user who may not see every guest in Proxmox loses the right to
     /// read and change, and `barrier` is the error that says why.
     ///
-    /// - `needsGuests`: whether to refuse while the agent knows no guests to ask about.
+    /// - Parameter needsGuests: whether to refuse while the agent knows no guests to ask about.
     private func admit(_ request: ServedRequest, needsGuests: Bool) async throws(WebRefusal) -> (
         user: RemoteUser, credential: Credential?, barrier: WebRefusal?
     ) {

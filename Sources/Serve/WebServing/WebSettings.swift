@@ -36,8 +36,8 @@ package struct WebSettings: Codable, Hashable, Sendable {
         private let pagePort: UInt16
         private let proxmoxUrl: String
 
-        /// - `names`: the host's own names and addresses.
-        /// - `proxmoxURL`: Proxmox's page under one of them.
+        /// - Parameter names: the host's own names and addresses.
+        /// - Parameter proxmoxURL: Proxmox's page under one of them.
         package init(names: [String], pagePort: UInt16, proxmoxURL: String) {
             self.names = names
             self.pagePort = pagePort

@@ -9,7 +9,7 @@ import Testing
 @Suite struct RemovalTests {
     private static func node(_ number: UInt64) -> NodeID { NodeID(high: 0, low: number) }
 
-    /// - `recoveredSeconds`: when a recovery left node 9 behind.
+    /// - Parameter recoveredSeconds: when a recovery left node 9 behind.
     private func knowledge(members: [UInt64], recoveredSeconds: UInt64? = nil)
         -> MembershipKnowledge
     {

@@ -7,7 +7,7 @@ import Testing
 
 /// What counts as a split, by the files that Proxmox shows on two hosts.
 @Suite struct SplitTests {
-    /// - `hosts`: empty if corosync does not run.
+    /// - Parameter hosts: empty if corosync does not run.
     private static func place(
         _ name: String, among hosts: [String], quorate: Int = 1, hasCorosyncFile: Bool = false
     ) throws -> ProxmoxPlace {

@@ -57,7 +57,8 @@ import Zones
         await alone.stateStore.state.guest(numbered: 105)?.guest.node
     }
 
-    /// - `lag`: how many of its events the target has had when it reads that the guest is its own;
+    /// - Parameter lag: how many of its events the target has had when it reads that the guest is
+    ///   its own;
     /// `isSourceFirst`: the source reads of the move before the target.
     @Test(arguments: 0...MovingHost.started.count, [true, false])
     func theRecordNeverVanishes(lag: Int, isSourceFirst: Bool) async throws {

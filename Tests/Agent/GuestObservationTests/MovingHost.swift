@@ -36,7 +36,7 @@ struct MovingHost: ~Copyable {
         "Deleted tap105i0: <BROADCAST,MULTICAST,PROMISC> qdisc noop state DOWN",
     ]
 
-    /// - `events`: the events that are still to come.
+    /// - Parameter events: the events that are still to come.
     init(
         _ name: String, _ stateStore: StateStore, cluster: ClusterID, events: [String],
         hasAPI: Bool = false

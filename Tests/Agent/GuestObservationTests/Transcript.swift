@@ -55,7 +55,7 @@ struct Transcript {
         try host(vmid) { $0.settings = settings }
     }
 
-    /// - `inside`: a container's addresses.
+    /// - Parameter inside: a container's addresses.
     mutating func run(_ vmid: UInt32 = 100, inside: [String] = [], on bridge: String? = "vmbr0")
         throws
     {

@@ -81,8 +81,8 @@ private actor BusyServer: Reconciler {
     private var skips: Int
     private var late: [String]
 
-    /// - `skips`: how many writes leave the first entry.
-    /// - `late`: entries that arrive after the first reading.
+    /// - Parameter skips: how many writes leave the first entry.
+    /// - Parameter late: entries that arrive after the first reading.
     init(skips: Int = 0, late: [String] = []) {
         self.skips = skips
         self.late = late

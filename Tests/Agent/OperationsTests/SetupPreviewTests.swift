@@ -25,8 +25,8 @@ import Testing
             try ConfigurationFile.decode(text, format: .toml, path: "a").configuration)
     }
 
-    /// - `options`: those of the command line.
-    /// - `waiting`: the file that the leader has read.
+    /// - Parameter options: those of the command line.
+    /// - Parameter waiting: the file that the leader has read.
     private func preview(
         _ file: String, _ options: String, waiting: String? = nil, _ control: Subjects
     ) async throws -> SetupPreview {

@@ -20,7 +20,7 @@ extension ReplicatedState {
 enum RandomCommands {
     /// Equal seeds give equal lists of commands, of every kind that needs no members.
     ///
-    /// - `isAsked`: some changes of the settings wait for the operator.
+    /// - Parameter isAsked: some changes of the settings wait for the operator.
     static func list(seed: UInt64, count: Int, isAsked: Bool = true) -> [Command] {
         var random = RandomInventory(seed: seed)
         var time: UInt64 = 1_700_000_000

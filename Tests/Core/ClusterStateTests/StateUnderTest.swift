@@ -14,7 +14,7 @@ struct StateUnderTest {
     /// What the last command did to the zones.
     private(set) var changes: [ZoneChange] = []
 
-    /// - `level`: the level of the rules.
+    /// - Parameter level: the level of the rules.
     init(
         level: UInt32 = DerivationRules.latest.level,
         change: (inout ClusterSettings) -> Void = { _ in }

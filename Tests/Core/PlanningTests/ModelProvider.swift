@@ -92,8 +92,8 @@ struct ModelProvider {
 extension ModelProvider {
     /// A server with a history: sets that we wrote earlier, sets of others, and edits by hand.
     ///
-    /// - `past`: the sets that we wanted earlier.
-    /// - `present`: the sets that we want now; people may have made some of them already.
+    /// - Parameter past: the sets that we wanted earlier.
+    /// - Parameter present: the sets that we want now; people may have made some of them already.
     init(
         random: inout RandomInventory, past: some Sequence<RecordSet>,
         present: some Sequence<RecordSet>

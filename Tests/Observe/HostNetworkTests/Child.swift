@@ -46,7 +46,7 @@ final class Child {
 
     /// Starts a process that only holds a network namespace open, and returns once that exists.
     ///
-    /// - `options`: of unshare(1), for further namespaces.
+    /// - Parameter options: of unshare(1), for further namespaces.
     static func namespace(_ options: [String]) throws -> Child {
         var ends: [Int32] = [-1, -1]
         guard pipe(&ends) == 0 else { throw Failure(command: "pipe", code: errno) }

@@ -13,7 +13,7 @@ import Testing
     private let mac = MACAddress("bc:24:11:00:00:01")
     private var hints = NeighbourHints()
 
-    /// - `seen`: addresses with the hundredths of a second since the last answer for them.
+    /// - Parameter seen: addresses with the hundredths of a second since the last answer for them.
     private mutating func poll(
         _ seen: [(String, UInt32)], on link: Int32 = 2, isBehind: Bool = true,
         nics: [NIC] = [nic]

@@ -15,7 +15,7 @@ final class RunningAgent {
 
     /// Writes the configuration for a cluster; nothing runs yet.
     ///
-    /// - `extra`: TOML to go in front of the sections.
+    /// - Parameter extra: TOML to go in front of the sections.
     convenience init(cluster: TestServer, extra: String = "") throws {
         try self.init(cluster: cluster, powerDNS: nil) { $0.head = extra }
     }

@@ -5,7 +5,7 @@ import Testing
 
 /// A zone that a whole agent signs, checked by other programs.
 @Suite(.serialized) struct SigningTests {
-    /// - `zones`: lines of the configuration about zones.
+    /// - Parameter zones: lines of the configuration about zones.
     private func start(zones: String = "") async throws -> (TestServer, RunningAgent) {
         let file = FileManager.default.temporaryDirectory
             .appendingPathComponent("pipam-guests-\(UUID().uuidString).json")

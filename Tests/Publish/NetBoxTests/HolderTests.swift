@@ -38,7 +38,7 @@ import Testing
 
     enum Address: CaseIterable { case untouched, edited, adopted, stillHeld }
 
-    /// - `isNew`: the next guest comes with the lease; otherwise it has its VM already.
+    /// - Parameter isNew: the next guest comes with the lease; otherwise it has its VM already.
     @Test(arguments: Address.allCases, [false, true])
     func aTemplatesLeasePassesOnIfItIsOnlyOurs(address: Address, isNew: Bool) async throws {
         var rig = try await Rig.started()

@@ -55,7 +55,7 @@ import Testing
         for host in 101...105 { #expect((try await rig.row(host) != nil) == (host < 104)) }
     }
 
-    /// - `formerMAC`: what is left in the released row; 0.3.0 left the former guest's.
+    /// - Parameter formerMAC: what is left in the released row; 0.3.0 left the former guest's.
     @Test(arguments: [nil, "bc:24:11:00:00:01"])
     func aRebuiltGuestGetsItsRowAgain(formerMAC: String?) async throws {
         var rig = try await rig()

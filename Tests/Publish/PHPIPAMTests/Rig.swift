@@ -31,7 +31,7 @@ struct Rig {
     /// The cluster of the guests; after a restore the marks name another one.
     private var cluster: ClusterID
 
-    /// - `arguments`: command line of the fake.
+    /// - Parameter arguments: command line of the fake.
     init(_ arguments: [String] = [], hasSubnet: Bool = true) async throws {
         let cluster = ClusterID(high: .random(in: 0 ... .max), low: .random(in: 0 ... .max))
         self.cluster = cluster

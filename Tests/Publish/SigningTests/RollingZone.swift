@@ -155,7 +155,7 @@ struct RollingZone {
 extension RollingZone {
     /// Runs until nothing is left to do, or nothing but to wait for the parent.
     ///
-    /// - `changesLeaders`: another node leads after each step.
+    /// - Parameter changesLeaders: another node leads after each step.
     mutating func run(changesLeaders: Bool = false) throws {
         for _ in 0..<40 {
             if changesLeaders { rig.changeLeader() }

@@ -30,7 +30,7 @@ final class Primary: Sendable {
 
     /// Answers while a closure runs.
     ///
-    /// - `certificate`: with it the server also serves TLS.
+    /// - Parameter certificate: with it the server also serves TLS.
     func serve<Value: Sendable>(
         _ transfer: TransferSettings, certificate: MadeCertificate? = nil,
         during talk: @escaping @Sendable (DNSServer) async throws -> Value

@@ -29,7 +29,7 @@ struct WebhookRig {
     /// The wall clock of `provider`.
     let clock = MovedClock()
 
-    /// - `options`: see webhook_provider.py.
+    /// - Parameter options: see webhook_provider.py.
     init(_ options: String = "{}", marks: KeptMarks = KeptMarks()) async throws {
         server = try await TestServer("webhook_provider.py")
         try await server.command("{\"set\": \(options)}")

@@ -16,7 +16,8 @@ struct RunningServer {
 
     static let quiet = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
 
-    /// - `change`: changes the default settings, in which the path is set and the group is not.
+    /// - Parameter change: changes the default settings, in which the path is set and the group is
+    ///   not.
     static func with(
         _ service: FakeService = FakeService(), logger: Logger = quiet,
         change: (inout ControlSettings) -> Void = { _ in },
@@ -79,7 +80,7 @@ final class TemporaryDirectory {
 enum Program {
     /// Runs a program in an empty directory of its own.
     ///
-    /// - `input`: its standard input; `nil` for none.
+    /// - Parameter input: its standard input; `nil` for none.
     static func run(
         _ program: URL, _ arguments: [String], environment: [String: String] = [:],
         input: String? = nil

@@ -69,7 +69,7 @@ import Testing
         #expect(DNSReply(octets, id: 7) == nil)
     }
 
-    /// - `random`: the answers for the random names; by default as for the real one.
+    /// - Parameter random: the answers for the random names; by default as for the real one.
     private func state(
         _ outcome: DNSExchange.Outcome, random: [DNSExchange.Outcome]? = nil,
         kind: ResolverKind? = .dnsmasq, unchecked: DNSExchange.Outcome? = nil,

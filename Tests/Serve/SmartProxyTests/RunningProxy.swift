@@ -13,7 +13,7 @@ struct RunningProxy {
     let port: Int
     private let http: HTTPClient
 
-    /// - `tls`: with it the proxy serves HTTPS only.
+    /// - Parameter tls: with it the proxy serves HTTPS only.
     static func with(
         tls: ListenerTLS? = nil, change: (inout SmartProxySettings) -> Void = { _ in },
         _ body: (RunningProxy) async throws -> Void

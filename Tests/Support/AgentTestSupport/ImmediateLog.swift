@@ -20,7 +20,7 @@ final class ImmediateLog: CommandLog {
     private let state = Mutex(State())
     private let stateStore: StateStore
 
-    /// - `index`: that of the last entry that the store has applied.
+    /// - Parameter index: that of the last entry that the store has applied.
     init(_ stateStore: StateStore, after index: UInt64 = 0) {
         self.stateStore = stateStore
         state.withLock { $0.index = index }

@@ -12,7 +12,7 @@ package final class NameServerProcess: Sendable {
     private let directory: URL
     private let running = Mutex<Process?>(nil)
 
-    /// - `directory`: has the configuration, "conf" or "pdns.conf", before the start.
+    /// - Parameter directory: has the configuration, "conf" or "pdns.conf", before the start.
     package init(_ kind: Kind, in directory: URL) {
         self.kind = kind
         self.directory = directory

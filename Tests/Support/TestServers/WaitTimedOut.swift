@@ -3,7 +3,7 @@
 package struct WaitTimedOut: Error, CustomStringConvertible {
     private let awaited: String
 
-    /// - `awaited`: what did not happen, with whatever helps to find the reason.
+    /// - Parameter awaited: what did not happen, with whatever helps to find the reason.
     package init(_ awaited: String) {
         self.awaited = awaited
     }

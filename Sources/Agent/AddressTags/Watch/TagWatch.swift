@@ -44,8 +44,8 @@ package actor TagWatch {
 
     /// Runs until the task is cancelled.
     ///
-    /// - `changed`: sent when the cluster's state has changed.
-    /// - `rollbacks`: the guests that were rolled back since the last call.
+    /// - Parameter changed: sent when the cluster's state has changed.
+    /// - Parameter rollbacks: the guests that were rolled back since the last call.
     package func run(
         changed: Signal, picture: @Sendable () -> HostPicture?,
         rollbacks: @Sendable () -> Set<UInt32>

@@ -33,7 +33,7 @@ package struct CertificateDates: Equatable, Sendable {
 
     /// The problem if the certificate is not yet valid, expires soon or has expired; else `nil`.
     ///
-    /// - `name`: what the message calls the certificate.
+    /// - Parameter name: what the message calls the certificate.
     package func problem(of name: String, atSeconds seconds: Int64) -> Problem? {
         let left = notAfterSeconds - seconds
         let notice = min(Self.longestNoticeSeconds, (notAfterSeconds - notBeforeSeconds) / 5)

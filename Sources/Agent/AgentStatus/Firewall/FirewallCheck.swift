@@ -33,7 +33,7 @@ package struct FirewallCheck {
     /// Checks the agent's ports against the firewall. Returns an error for ports closed to
     /// everybody or to a member, and a notice for those open only to other than the usual clients.
     ///
-    /// - `configuration`: the one that the agent was started with.
+    /// - Parameter configuration: the one that the agent was started with.
     package static func problems(
         node: String, configuration: Configuration, parts: PartStatus.Values, guests: [CIDR],
         peers: [[Endpoint]], watched: [IPAddress]
@@ -196,7 +196,7 @@ package struct FirewallCheck {
 
     /// Evaluates the firewall for incoming connections to an endpoint through an interface.
     ///
-    /// - `isAnywhere`: the server also listens at the host's other addresses.
+    /// - Parameter isAnywhere: the server also listens at the host's other addresses.
     func verdict(
         _ transport: String, _ endpoint: Endpoint, on interface: String, isAnywhere: Bool = false
     ) -> ProxmoxFirewall.Verdict {
@@ -265,7 +265,7 @@ package struct FirewallCheck {
     /// The `pvesh` commands that add ACCEPT rules for the networks, to the host's or the cluster's
     /// firewall. Proxmox puts a new rule first in its file; each has addresses of one family.
     ///
-    /// - `options`: they end with the one that takes the networks.
+    /// - Parameter options: they end with the one that takes the networks.
     func commands(_ options: ShellCommand, _ networks: [CIDR], isForHost: Bool) -> [ShellCommand] {
         let place = isForHost ? "/nodes/\(node)" : "/cluster"
         return AddressFamily.allCases.flatMap { family in

@@ -49,7 +49,8 @@ struct ProxmoxFirewall {
 
     /// Builds the firewall from `cluster.fw` and `host.fw`; `nil` if it is disabled.
     ///
-    /// - `localNetwork`: that of the host's name, which Proxmox adds to the IP set "management".
+    /// - Parameter localNetwork: that of the host's name, which Proxmox adds to the IP set
+    ///   "management".
     init?(cluster: FirewallFile, host: FirewallFile, localNetwork: () -> CIDR?) {
         // A higher number is a time, with which Proxmox turns the firewall on for one minute.
         guard cluster.options["enable"] == "1", host.options["enable"] != "0" else { return nil }
@@ -123,7 +124,7 @@ struct ProxmoxFirewall {
 
     /// Whether a rule's port list contains the port.
     ///
-    /// - `ports`: such as "22,53,8000:8999".
+    /// - Parameter ports: such as "22,53,8000:8999".
     private static func includes(_ ports: String, _ port: UInt16) -> Bool {
         ports.split(separator: ",").contains { item in
             let ends = item.split(separator: ":").compactMap { UInt16($0) ?? services[$0] }
@@ -137,7 +138,7 @@ struct ProxmoxFirewall {
     /// Resolves a rule's source or destination to addresses. `nil` for an IP set of SDN, such as
     /// `vnet1-all`. Proxmox skips a rule with any other name that is not defined.
     ///
-    /// - `text`: a list, an alias, or an IP set after "+"; `nil` for all.
+    /// - Parameter text: a list, an alias, or an IP set after "+"; `nil` for all.
     private func addresses(_ text: String?, _ flow: Flow) -> AddressSet? {
         guard let text = text?.lowercased() else { return .all(family: flow.family) }
         guard text.hasPrefix("+") else {

@@ -34,7 +34,7 @@ package struct NameserverListening {
 
     /// Explains that the endpoint is left to the program that had it first.
     ///
-    /// - `record`: the file that says so.
+    /// - Parameter record: the file that says so.
     package init(yielding endpoint: Endpoint, record: String) {
         isYielding = true
         let holder =
@@ -51,7 +51,7 @@ package struct NameserverListening {
 
     /// Explains that no interface of this host has the listen address.
     ///
-    /// - `followsHost`: `nameserver.listen` is not set.
+    /// - Parameter followsHost: `nameserver.listen` is not set.
     package init(lacking endpoint: Endpoint, followsHost: Bool) {
         let correction: Phrase =
             followsHost

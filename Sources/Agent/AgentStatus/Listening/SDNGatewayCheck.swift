@@ -9,8 +9,8 @@ package import Problems
 package enum SDNGatewayCheck {
     /// The problem if the name server holds port 53 at an SDN gateway; else `nil`.
     ///
-    /// - `endpoints`: where the name server listens.
-    /// - `root`: has a folder for each zone with DHCP, and in it a file for each vnet.
+    /// - Parameter endpoints: where the name server listens.
+    /// - Parameter root: has a folder for each zone with DHCP, and in it a file for each vnet.
     package static func problem(
         listeningAt endpoints: [String], root: String = "/etc/dnsmasq.d"
     ) -> Problem? {

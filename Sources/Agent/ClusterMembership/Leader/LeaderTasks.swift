@@ -75,7 +75,7 @@ struct LeaderTasks: Sendable {
     /// Sets the replicated time back if it jumped ahead of most voters' clocks, or has been ahead
     /// of them for `clockTimeout`.
     ///
-    /// - `aheadSince`: since when the state's time has been ahead of most clocks.
+    /// - Parameter aheadSince: since when the state's time has been ahead of most clocks.
     private func turnClockBack(
         _ aheadSince: inout ContinuousClock.Instant?, under term: UInt64
     ) async throws(StateStoreError) {

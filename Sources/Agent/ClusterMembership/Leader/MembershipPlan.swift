@@ -44,8 +44,8 @@ struct MembershipPlan: Sendable {
 
     /// The next change; `nil` if none is needed or possible.
     ///
-    /// - `foreign`: the replicas in the log's configuration that belong to no member.
-    /// - `wanted`: the setting `cluster.voters`.
+    /// - Parameter foreign: the replicas in the log's configuration that belong to no member.
+    /// - Parameter wanted: the setting `cluster.voters`.
     static func next(
         _ seats: [Seat], foreign: [UInt64] = [], leader: UInt64, wanted: Int? = nil
     ) -> Step? {

@@ -45,8 +45,8 @@ struct OpenMemberWork {
 extension Problem {
     /// A member stays beside the one that has taken its place.
     ///
-    /// - `former`: the node id of the member that was replaced.
-    /// - `addresses`: those of the new member.
+    /// - Parameter former: the node id of the member that was replaced.
+    /// - Parameter addresses: those of the new member.
     static func replacementStalled(_ name: String, former: String, addresses: [String]) -> Problem {
         stalled(
             name, variant: former,
@@ -73,7 +73,7 @@ extension Problem {
 
     /// The leader proposes the same change of its members again and again.
     ///
-    /// - `action`: the words before the member's name, such as "remove".
+    /// - Parameter action: the words before the member's name, such as "remove".
     static func memberChangeStalled(_ action: String, _ name: String) -> Problem {
         stalled(
             name, variant: action, "the leader keeps failing to \(prose: action) \(name)",

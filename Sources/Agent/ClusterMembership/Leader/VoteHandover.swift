@@ -5,7 +5,7 @@ package enum VoteHandover {
     /// The voter that has to become a learner next; `nil` if a majority stays as it is, or if no
     /// change could be committed.
     ///
-    /// - `staying`: the members that answer and are not being shut down, with the leader.
+    /// - Parameter staying: the members that answer and are not being shut down, with the leader.
     package static func next(voters: [UInt64], staying: Set<UInt64>, leaving: UInt64) -> UInt64? {
         let remaining = voters.count(where: staying.contains)
         guard voters.contains(leaving), remaining > 0, remaining <= voters.count / 2,

@@ -21,9 +21,9 @@ package struct WatchAssignment: Hashable, Sendable {
 extension WatchAssignment {
     /// Divides the work between this node and the others.
     ///
-    /// - `node`: this host's name among the nodes.
-    /// - `others`: the names of the other members that read guests.
-    /// - `silent`: those of `others` that have been silent for a while.
+    /// - Parameter node: this host's name among the nodes.
+    /// - Parameter others: the names of the other members that read guests.
+    /// - Parameter silent: those of `others` that have been silent for a while.
     package init(node: String, others: Set<String>, silent: Set<String>, isLeader: Bool) {
         self.isLeader = isLeader
         guard isLeader else {

@@ -26,7 +26,7 @@ struct RecoveryRecord: Equatable, Sendable {
     /// Creates the record of a recovery that changes this node's replica ID and drops the `lost`
     /// members.
     ///
-    /// - `earlier`: the record of the recovery before, which this one continues.
+    /// - Parameter earlier: the record of the recovery before, which this one continues.
     init(
         from former: UInt64, to replica: UInt64, losing lost: [Lost], atSeconds: UInt64,
         after earlier: RecoveryRecord?

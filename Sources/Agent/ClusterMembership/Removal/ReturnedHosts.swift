@@ -32,7 +32,7 @@ struct ReturnedHosts: Sendable {
 
     /// Records that a former member has contacted this node.
     ///
-    /// - `isLost`: a recovery left the node behind, so it is not just leaving.
+    /// - Parameter isLost: a recovery left the node behind, so it is not just leaving.
     mutating func record(
         _ host: ReturnedHost, as node: NodeID, isLost: Bool, at now: ContinuousClock.Instant
     ) {

@@ -26,8 +26,8 @@ package struct ResetPlan: Equatable, Sendable {
     /// The name to give to `pipamctl cluster replace`, if the leader may wait for that.
     package private(set) var replaced: String?
 
-    /// - `isAlone`: the host is to found its own cluster.
-    /// - `areOthersLost`: the owner has confirmed that silent members are gone for good.
+    /// - Parameter isAlone: the host is to found its own cluster.
+    /// - Parameter areOthersLost: the owner has confirmed that silent members are gone for good.
     package init(_ survey: ResetSurvey, isAlone: Bool, areOthersLost: Bool) throws(OperationError) {
         let isDeserted = survey.living.isEmpty
         if isAlone { try Self.checkFounding(survey, areOthersLost: areOthersLost) }

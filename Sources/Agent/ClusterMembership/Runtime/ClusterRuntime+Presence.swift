@@ -39,7 +39,7 @@ extension ClusterRuntime {
     /// Hands over leadership and tells the leader that this host is shutting down. Call it before
     /// the agent stops; it does nothing at a mere restart.
     ///
-    /// - `handsOver`: the setting `hand_over_vote`.
+    /// - Parameter handsOver: the setting `hand_over_vote`.
     func announceShutdown(of host: ReplicaHost, handsOver: Bool?) async {
         guard FileContent.exists(shutdownMark) else { return }
         rmdir(shutdownMark)

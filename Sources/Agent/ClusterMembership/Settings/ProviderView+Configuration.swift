@@ -10,7 +10,7 @@ extension Configuration.Webhook {
 extension ProviderView {
     /// The part of our zones that one provider of the configuration gets.
     ///
-    /// - `hasNameServers`: see the property.
+    /// - Parameter hasNameServers: see the property.
     package init(_ view: Configuration.ZoneView, hasNameServers: Bool = false) {
         self.init(zones: view.zones)
         mappings = Set(view.mappings)

@@ -6,7 +6,8 @@ package struct OtherSide: Sendable {
     private let members: Set<String>
     private let ownHosts: ProxmoxHostList?
 
-    /// - `members`: the names of the members there. Proxmox may still list them on this side.
+    /// - Parameter members: the names of the members there. Proxmox may still list them on this
+    ///   side.
     package init(members: Set<String>, ownHosts: ProxmoxHostList?) {
         self.members = members
         self.ownHosts = ownHosts

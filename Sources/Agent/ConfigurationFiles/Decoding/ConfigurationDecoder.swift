@@ -148,7 +148,7 @@ extension ConfigurationDecoder {
 
     /// Reports a missing key, unless it or its section was already reported as misspelt.
     ///
-    /// - `others`: keys that can be given in its place.
+    /// - Parameter others: keys that can be given in its place.
     package mutating func reportMissing(
         _ section: ConfigurationSection, _ key: String, or others: [String] = [], line: Int? = nil,
         _ remedy: String

@@ -13,7 +13,7 @@ extension ConfigurationDecoder {
     /// Decodes which zones, guests and addresses a provider gets. Zones and mappings must have been
     /// decoded before.
     ///
-    /// - `hasPrivateAddresses`: the default.
+    /// - Parameter hasPrivateAddresses: the default.
     mutating func zoneView(
         _ section: ConfigurationSection, hasPrivateAddresses: Bool
     ) -> Configuration.ZoneView {

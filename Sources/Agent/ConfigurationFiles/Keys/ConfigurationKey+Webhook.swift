@@ -24,8 +24,9 @@ extension ConfigurationKey {
 
     /// Keys that choose the part of our zones that a provider gets.
     ///
-    /// - `section`: the path of the section that the keys are in.
-    /// - `zones`, `hasPrivateAddresses`: the defaults.
+    /// - Parameter section: the path of the section that the keys are in.
+    /// - Parameter zones: the default of that key.
+    /// - Parameter hasPrivateAddresses: the default of that key.
     static func view(
         of section: String, zones: String, hasPrivateAddresses: Bool
     ) -> [ConfigurationKey] {

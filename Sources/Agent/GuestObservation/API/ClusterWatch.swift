@@ -43,9 +43,10 @@ package struct ClusterWatch: Sendable {
 
     /// Creates the watch; `run` starts polling.
     ///
-    /// - `host`: shows which guests have to be polled, and which need not.
-    /// - `assignment`: returns which guests this node reads; called before each collection.
-    /// - `notifier`: reports to the other members, if this node leads, that it has read the list.
+    /// - Parameter host: shows which guests have to be polled, and which need not.
+    /// - Parameter assignment: returns which guests this node reads; called before each collection.
+    /// - Parameter notifier: reports to the other members, if this node leads, that it has read the
+    ///   list.
     package init(
         source: ProxmoxSource, stateStore: StateStore, proposer: GuestProposer,
         configuration: Configuration, fallbackHosts: [Host], requests: CollectionRequests,

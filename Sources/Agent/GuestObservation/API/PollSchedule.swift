@@ -63,10 +63,12 @@ struct PollSchedule {
 
     /// What to read now.
     ///
-    /// - `scope`: the part of the cluster that this node reads.
-    /// - `isAskedFor`: somebody waits for a full collection.
-    /// - `isQuiet`: the host itself reports all guests there, and nothing has happened to them.
-    /// - `isListLeft`: another member reads the list, and has seen no change of this node's guests.
+    /// - Parameter scope: the part of the cluster that this node reads.
+    /// - Parameter isAskedFor: somebody waits for a full collection.
+    /// - Parameter isQuiet: the host itself reports all guests there, and nothing has happened to
+    ///   them.
+    /// - Parameter isListLeft: another member reads the list, and has seen no change of this node's
+    ///   guests.
     mutating func next(
         at now: ContinuousClock.Instant, in scope: CollectionScope, isAskedFor: Bool,
         isQuiet: Bool = false, isListLeft: () -> Bool
@@ -108,8 +110,8 @@ struct PollSchedule {
 
     /// When to begin the next collection after one that began at `time`.
     ///
-    /// - `renumberedAt`: when a VM was last heard with a new address. It takes a moment to set it,
-    ///   so its guest agent is asked again soon.
+    /// - Parameter renumberedAt: when a VM was last heard with a new address. It takes a moment to
+    ///   set it, so its guest agent is asked again soon.
     func nextPoll(
         after time: ContinuousClock.Instant, renumberedAt: ContinuousClock.Instant? = nil
     ) -> ContinuousClock.Instant {

@@ -22,7 +22,7 @@ struct ProblemReporter {
 
     /// Logs the new problems of a successful collection, and after a full one those that are over.
     ///
-    /// - `isFull`: a full collection ended with it.
+    /// - Parameter isFull: a full collection ended with it.
     mutating func report(_ problems: [Problem], isFull: Bool) {
         let present = Set(problems)
         for problem in problems where !known.contains(problem) {

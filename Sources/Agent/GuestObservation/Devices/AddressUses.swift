@@ -75,7 +75,8 @@ struct AddressUses: Sendable {
     /// The devices that were just heard and are news to the state, and known ones that have come
     /// into conflict at an address for which no host can ask.
     ///
-    /// - `everywhere`: also check addresses where nothing was heard, since holders have changed.
+    /// - Parameter everywhere: also check addresses where nothing was heard, since holders have
+    ///   changed.
     func findings(
         on node: String, everywhere: Bool, in state: ReplicatedState, atSeconds now: UInt64
     ) -> [Finding] {

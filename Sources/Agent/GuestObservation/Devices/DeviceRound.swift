@@ -18,7 +18,7 @@ struct DeviceRound: Sendable {
     /// Sends unicast ARP requests with retries. Returns the IP and MAC address pairs that answered,
     /// or `nil` if the observer could not send them.
     ///
-    /// - `questions`: what to ask, given the answers so far.
+    /// - Parameter questions: what to ask, given the answers so far.
     func ask(_ questions: @Sendable (Set<Device.Key>) -> [Device.Key]) async -> Set<Device.Key>? {
         // The kernel believes these answers too, and would send the router's traffic to its rival.
         // So the neighbour that it had is asked first, and again if it was displaced.

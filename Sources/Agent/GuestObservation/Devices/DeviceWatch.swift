@@ -47,9 +47,10 @@ package actor DeviceWatch {
 
     /// Reports what is heard until the task is cancelled.
     ///
-    /// - `onBridges`: listen for devices, and ask about duplicates.
-    /// - `onPorts`: the host listens to its VMs, which alone shows the addresses behind them.
-    /// - `asks`: the host may ask its guests for those addresses without a scan.
+    /// - Parameter onBridges: listen for devices, and ask about duplicates.
+    /// - Parameter onPorts: the host listens to its VMs, which alone shows the addresses behind
+    ///   them.
+    /// - Parameter asks: the host may ask its guests for those addresses without a scan.
     package func run(onBridges: Bool, onPorts: Bool, asks: Bool) async {
         if !onBridges { view.bridges.listen(on: []) }
         guard onBridges || onPorts else { return }

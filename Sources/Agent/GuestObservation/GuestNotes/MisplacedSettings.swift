@@ -37,7 +37,7 @@ enum MisplacedSettings {
 
     /// Whether "pipam: ignore" or similar words stand in notes beside blocks of ours.
     ///
-    /// - `text`: the notes as the blocks were found in them.
+    /// - Parameter text: the notes as the blocks were found in them.
     static func hasSetting(in text: [UInt8], beside blocks: [FencedBlocks.Block]) -> Bool {
         var lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         for block in blocks {

@@ -6,7 +6,7 @@ extension HostView.Values {
     /// Removes and returns what the observer has reported since the last call; `nil` if its reports
     /// do not count.
     ///
-    /// - `others`: guests that are included even if nothing changed.
+    /// - Parameter others: guests that are included even if nothing changed.
     mutating func drainFindings(
         besides others: Set<UInt32>, at now: ContinuousClock.Instant
     ) -> Findings? {

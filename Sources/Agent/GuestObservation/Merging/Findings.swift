@@ -6,7 +6,7 @@ package import Proxmox
 enum GuestFact: Sendable {
     /// From Proxmox's API.
     ///
-    /// - `polledAt`: when the addresses in it were read; `nil` if they never were.
+    /// - Parameter polledAt: when the addresses in it were read; `nil` if they never were.
     case api(GuestReport, polledAt: ContinuousClock.Instant?)
     /// From this host's files and kernel.
     case host(HostGuest)
@@ -28,8 +28,8 @@ enum GuestFact: Sendable {
 package struct Findings: Sendable {
     /// What the observer says about the host as a whole.
     enum HostNews: Sendable {
-        /// - `zones`: those of Proxmox's own networks, by vnet.
-        /// - `places`: `nil` if they have not changed.
+        /// - Parameter zones: those of Proxmox's own networks, by vnet.
+        /// - Parameter places: `nil` if they have not changed.
         case heard(node: String, zones: [String: String], places: GuestPlaces?)
         /// The observer has been silent for so long that its facts no longer count.
         case silent

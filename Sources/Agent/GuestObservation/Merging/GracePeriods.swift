@@ -49,7 +49,7 @@ struct GracePeriods {
     /// Puts a missing bridge, or a migrating VM's run state, back into a report during its grace
     /// period.
     ///
-    /// - `known`: the guest as it is in the state.
+    /// - Parameter known: the guest as it is in the state.
     mutating func apply(
         to report: inout GuestReport, in phase: GuestPhase, known: Guest?,
         at now: ContinuousClock.Instant

@@ -117,8 +117,8 @@ struct GuestHistory {
 
     /// Decides what the guest's phase is.
     ///
-    /// - `report`: the combined facts, before any correction for the phase.
-    /// - `known`: the guest that the cluster has under the VMID.
+    /// - Parameter report: the combined facts, before any correction for the phase.
+    /// - Parameter known: the guest that the cluster has under the VMID.
     mutating func phase(of report: GuestReport, after known: Guest?, isGone: Bool) -> GuestPhase {
         let guest = report.guest
         if guest.isStub, guest.id.incarnation.isEmpty, let known, known.kind == guest.kind,

@@ -130,8 +130,8 @@ package struct GuestMerge: Sendable {
     /// Builds a guest's report and collects the evidence from which its addresses will be chosen.
     /// Returns `nil` if the cluster's record should be left as it is.
     ///
-    /// - `known`: the guest that the cluster has under the VMID.
-    /// - `isGone`: that guest was destroyed.
+    /// - Parameter known: the guest that the cluster has under the VMID.
+    /// - Parameter isGone: that guest was destroyed.
     mutating func draft(
         of vmid: UInt32, known: Guest?, isGone: Bool, at moment: Moment
     ) -> AddressFacts? {

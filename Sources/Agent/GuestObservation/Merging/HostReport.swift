@@ -29,8 +29,8 @@ struct HostReport {
 
     /// Merges the observer's data about a guest with the API's into one report.
     ///
-    /// - `report`: the API's last report; `nil` if there is none.
-    /// - `known`: the guest as it is in the state.
+    /// - Parameter report: the API's last report; `nil` if there is none.
+    /// - Parameter known: the guest as it is in the state.
     func report(
         of host: HostGuest, as id: GuestID, _ configuration: GuestConfiguration,
         beside report: GuestReport?, known: Guest?

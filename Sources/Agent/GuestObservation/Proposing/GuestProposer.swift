@@ -41,7 +41,7 @@ package final class GuestProposer: Sendable {
     private let turnstile = Turnstile()
     private let signal = Signal()
 
-    /// - `split`: `nil` where there are no other members.
+    /// - Parameter split: `nil` where there are no other members.
     package init(_ merge: GuestMerge, stateStore: StateStore, split: SplitWatch? = nil) {
         self.split = split
         values = Mutex(Values(merge: merge))
@@ -65,7 +65,7 @@ package final class GuestProposer: Sendable {
 
     /// Merges findings, and returns when the cluster has what changed.
     ///
-    /// - `assignment`: which guests this node reports.
+    /// - Parameter assignment: which guests this node reports.
     ///
     /// After an error `run` proposes this host's guests again. The rest has to be found again.
     @discardableResult

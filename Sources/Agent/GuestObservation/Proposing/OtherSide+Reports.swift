@@ -27,7 +27,7 @@ struct HostLosses: Sendable {
     /// A living guest would give way to another one on another host, which no migration explains.
     private(set) var replacesGuest = false
 
-    /// - `side`: the hosts that are known to be split off, and so lose nothing.
+    /// - Parameter side: the hosts that are known to be split off, and so lose nothing.
     init(
         _ guests: [Guest], _ findings: Findings, in state: ReplicatedState, besides side: OtherSide?
     ) {

@@ -23,9 +23,9 @@ struct ProposedChanges: Sendable {
 
     /// Compares the reports with the state, and packs the differences into batches of commands.
     ///
-    /// - `findings`: for the guests that are gone, and for what is not about guests.
-    /// - `assignment`: which guests this node reports.
-    /// - `routingDomains`: those of the configuration.
+    /// - Parameter findings: for the guests that are gone, and for what is not about guests.
+    /// - Parameter assignment: which guests this node reports.
+    /// - Parameter routingDomains: those of the configuration.
     init(
         _ reports: [GuestReport], beside findings: Findings, assignment: WatchAssignment,
         routingDomains: [String: RoutingDomain] = [:], state: borrowing ReplicatedState

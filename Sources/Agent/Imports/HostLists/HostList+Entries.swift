@@ -8,7 +8,7 @@ import Zones
 extension HostList {
     /// Reads a file for `address import`. Throws if it has no addresses, or one that is mistyped.
     ///
-    /// - `columns`: the user's roles for columns, such as "Service=name,3=unused".
+    /// - Parameter columns: the user's roles for columns, such as "Service=name,3=unused".
     package init(addressesIn octets: [UInt8], columns: String? = nil) throws(ControlError) {
         let format = OtherFileFormat(of: try PlainText.octets(of: octets))
         if columns == nil, let leases = try HostList(leasesIn: octets, format) {

@@ -35,7 +35,7 @@ package struct HostList: Sendable {
 
     /// Parses a hosts file, CSV, Markdown or workbook.
     ///
-    /// - `columns`: the user's roles for columns, see `ColumnChoices`.
+    /// - Parameter columns: the user's roles for columns, see `ColumnChoices`.
     init(_ octets: [UInt8], columns: String?) throws(ControlError) {
         guard !FirewallSettings.matches(octets) else {
             throw .invalid(

@@ -29,7 +29,7 @@ struct ListedRecord: Equatable {
 
     /// Parses the name, type, TTL and data into a record of the zone.
     ///
-    /// - `areNamesWhole`: a name that has a dot is absolute, even without one at its end.
+    /// - Parameter areNamesWhole: a name that has a dot is absolute, even without one at its end.
     func read(
         in apex: DomainName, areNamesWhole: Bool, ttlSeconds usual: UInt32
     ) throws(ControlError) -> ZoneTextRecord {

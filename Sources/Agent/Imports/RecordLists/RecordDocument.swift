@@ -53,8 +53,8 @@ struct RecordDocument {
     }
 
     /// Collects the records in a node and below it.
-    /// - `name`: the key of this node. octoDNS uses the owner name as the key.
-    /// - `isItem`: the key is that of a list with this node.
+    /// - Parameter name: the key of this node. octoDNS uses the owner name as the key.
+    /// - Parameter isItem: the key is that of a list with this node.
     private mutating func gather(_ node: DocumentNode, name: String?, isItem: Bool = false) {
         switch node.value {
         case .list(let items):

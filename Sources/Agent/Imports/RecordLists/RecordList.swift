@@ -28,7 +28,7 @@ struct RecordList {
     /// Parses a file; `nil` if it has no records, or if its format cannot be read. Throws for JSON
     /// or YAML with a syntax error.
     ///
-    /// - `columns`: the user's roles for the columns of tables.
+    /// - Parameter columns: the user's roles for the columns of tables.
     init?(_ octets: [UInt8], _ format: OtherFileFormat, columns: String? = nil) throws(ControlError)
     {
         hasWholeNames = [.hosts, .configuration].contains(format)

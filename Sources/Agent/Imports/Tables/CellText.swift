@@ -40,7 +40,7 @@ enum CellText {
 
     /// Whether the cell is empty, a filler such as "n/a", or says that the address is free.
     ///
-    /// - `isUsed`: the row's status says otherwise.
+    /// - Parameter isUsed: the row's status says otherwise.
     static func isBlank(_ cell: String, isUsed: Bool = false) -> Bool {
         let text = cell.lowercased()
         let isStruckOut = text.hasPrefix("~~") && text.hasSuffix("~~")
@@ -80,7 +80,7 @@ enum CellText {
 
     /// Whether the text is plausible as a device's name, unlike an address or a password.
     ///
-    /// - `isLikely`: the column's title suggests names, so they may have punctuation.
+    /// - Parameter isLikely: the column's title suggests names, so they may have punctuation.
     static func mayBeName(_ text: String, isLikely: Bool) -> Bool {
         guard text.contains(where: \.isLetter), MACAddress(text) == nil, !AddressCell.isHost(text),
             !answers.contains(text.lowercased())
@@ -102,7 +102,7 @@ enum CellText {
 
     /// The names in a cell that lists some; `nil` if it is a phrase, such as "Living room TV".
     ///
-    /// - `isList`: blanks separate names even if they have no domain.
+    /// - Parameter isList: blanks separate names even if they have no domain.
     static func names(in cell: String, isList: Bool) -> [String]? {
         if isName(cell) { return [cell] }
         // "gate / router" has two names, and "Router / Firewall" is a phrase.

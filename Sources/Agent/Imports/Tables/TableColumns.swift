@@ -25,8 +25,9 @@ struct TableColumns {
 
     /// Assigns a role to each column of the table.
     ///
-    /// - `chosen`: the user's roles, keyed by position.
-    /// - `isDocument`: the table is one of many on any subject, so "Name | Value" are no records.
+    /// - Parameter chosen: the user's roles, keyed by position.
+    /// - Parameter isDocument: the table is one of many on any subject, so "Name | Value" are no
+    ///   records.
     init(_ table: Table, chosen: [Int: ColumnRole], isDocument: Bool) {
         let header = Table.Row(line: table.line, cells: table.titles)
         titles = (0..<table.width).map { ColumnTitle(header[$0]) }

@@ -41,10 +41,10 @@ package struct ZoneFileContent: Sendable {
     private static let listed = 10
 
     /// Parses a zone file, or a list of records in another format.
-    /// - `octets`: the file in any encoding; see `PlainText`.
-    /// - `apex`: the zone; `nil` to use the one that the file clearly names.
-    /// - `ttlSeconds`: the TTL where the file gives none.
-    /// - `columns`: the user's roles for columns; with them, the file is read as a table.
+    /// - Parameter octets: the file in any encoding; see `PlainText`.
+    /// - Parameter apex: the zone; `nil` to use the one that the file clearly names.
+    /// - Parameter ttlSeconds: the TTL where the file gives none.
+    /// - Parameter columns: the user's roles for columns; with them, the file is read as a table.
     ///
     /// Throws if the zone is not known; the error suggests one.
     package init(

@@ -43,7 +43,7 @@ package struct DirectoryLock: Sendable {
     /// Runs `body` while holding the lock, and releases it afterwards, also after an error. `body`
     /// gets a directory that refuses changes once the lock may have expired.
     ///
-    /// - `holder`: the text that others are shown while they wait.
+    /// - Parameter holder: the text that others are shown while they wait.
     package func withLock<Result: Sendable>(
         holder: String,
         _ body: (GuardedDirectory) throws(OperationError) -> Result

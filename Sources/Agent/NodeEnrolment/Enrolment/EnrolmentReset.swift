@@ -59,10 +59,10 @@ package struct EnrolmentReset: Sendable {
 
     /// Puts the state aside, and gives the node a new identity. No agent may run.
     ///
-    /// - `forgotten`: the nodes to take out of the shared directory.
-    /// - `endsCluster`: the cluster in the shared directory is put aside too.
-    /// - `predecessor`: the member whose place the new node takes.
-    /// - `members`: those that it asks to be let in, besides the enrolled nodes.
+    /// - Parameter forgotten: the nodes to take out of the shared directory.
+    /// - Parameter endsCluster: the cluster in the shared directory is put aside too.
+    /// - Parameter predecessor: the member whose place the new node takes.
+    /// - Parameter members: those that it asks to be let in, besides the enrolled nodes.
     package func perform(
         forgetting forgotten: [NodeID], endsCluster: Bool, predecessor: NodeID?,
         members: [MemberRoster.Entry], nowSeconds: Int64

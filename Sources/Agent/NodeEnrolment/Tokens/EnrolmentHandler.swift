@@ -26,8 +26,8 @@ package final class EnrolmentHandler: Sendable {
 
     /// Creates the handler for a data directory, without reading any file.
     ///
-    /// - `wait`: how long to wait for root's signature. This has to be shorter than the sender
-    ///   waits, so that it is told that root has to sign.
+    /// - Parameter wait: how long to wait for root's signature. This has to be shorter than the
+    ///   sender waits, so that it is told that root has to sign.
     package init(
         dataDirectory: String, policy: CertificatePolicy = CertificatePolicy(),
         timing: DirectoryLock.Timing = DirectoryLock.Timing(), wait: Duration = .seconds(10)

@@ -158,7 +158,7 @@ struct BackupOperations: Sendable {
     }
 
     /// The header of a backup file: where and when it was made, and what it holds.
-    /// - `isCurrent`: a majority has confirmed the state.
+    /// - Parameter isCurrent: a majority has confirmed the state.
     private func headLines(
         _ state: ReplicatedState, isCurrent: Bool
     ) -> KeyValuePairs<String, String> {
@@ -198,10 +198,10 @@ struct BackupOperations: Sendable {
 
 extension RestoreAnswer {
     /// Summarises a restored backup, with warnings about the parts that do not take effect.
-    /// - `settings`: those in force before.
-    /// - `otherFile`: the file whose other settings take the place of the backup's.
-    /// - `displaced`: the backup's claims that yield to those of this cluster.
-    /// - `kept`: this cluster's edits that stay.
+    /// - Parameter settings: those in force before.
+    /// - Parameter otherFile: the file whose other settings take the place of the backup's.
+    /// - Parameter displaced: the backup's claims that yield to those of this cluster.
+    /// - Parameter kept: this cluster's edits that stay.
     fileprivate init(
         _ backup: ReplicatedState, after settings: ClusterSettings, otherFile: String?,
         displaced: [Claim], kept: [String],

@@ -28,7 +28,7 @@ package struct AddressAdvice: Sendable {
     private static let leastHostBits = 3
 
     /// Collects the advice for the network `pool`.
-    /// - `routers`: all routers that this host knows, in any network.
+    /// - Parameter routers: all routers that this host knows, in any network.
     package init(
         _ pool: ClaimPool, knowing routers: [IPAddress], file: NetworkFile,
         in state: borrowing ReplicatedState
@@ -65,7 +65,7 @@ package struct AddressAdvice: Sendable {
 
     /// What the user should check before using an address that pipam chose; `nil` if nothing.
     ///
-    /// - `hasRange`: the request named a range.
+    /// - Parameter hasRange: the request named a range.
     package func warning(of claim: Claim, hasRange: Bool) -> String? {
         // A confirmed claim was checked before.
         guard claim.expiresAtSeconds != nil else { return nil }

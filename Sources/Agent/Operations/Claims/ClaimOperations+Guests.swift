@@ -102,8 +102,8 @@ extension ClaimOperations {
 extension ReplicatedState {
     /// What the holder of a new or renewed claim should know.
     ///
-    /// - `former`: the key's ended claim before the request.
-    /// - `mayRead`: the caller may know of other guests.
+    /// - Parameter former: the key's ended claim before the request.
+    /// - Parameter mayRead: the caller may know of other guests.
     func warnings(
         about claim: Claim, _ request: ClaimRequest, former: Claim?, mayRead: Bool
     ) -> [String] {

@@ -175,7 +175,7 @@ struct ClaimOperations: Sendable {
     }
 
     /// Parses the key of a claim: an id, a user's key, a MAC address or free text.
-    /// - `user`: the user whose key the request names, if any.
+    /// - Parameter user: the user whose key the request names, if any.
     private func key(
         _ text: String, isID: Bool, of user: String?
     ) throws(ControlError) -> ClaimKey {

@@ -24,8 +24,8 @@ struct ComparisonSchedule {
 
     /// The index to compare the members at; `nil` if nothing is due. Call it every ten seconds.
     ///
-    /// - `marks`: those of the members that can be compared now, this node among them.
-    /// - `index`: the last entry that this node has applied.
+    /// - Parameter marks: those of the members that can be compared now, this node among them.
+    /// - Parameter index: the last entry that this node has applied.
     mutating func dueIndex(for marks: [NodeID: Mark], at index: UInt64, atSeconds now: UInt64)
         -> UInt64?
     {

@@ -21,7 +21,7 @@ struct Editor: Sendable {
 
     /// Plans a request and submits its command, or only previews it in a dry run.
     ///
-    /// - `feature`: refuses the edit before it is planned.
+    /// - Parameter feature: refuses the edit before it is planned.
     func run<Request: EditRequest, Answer>(
         _ request: Request, needs feature: Feature? = nil, plan: Plan<Request, Answer>
     ) async throws(ControlError) -> Answer {
@@ -116,7 +116,7 @@ struct Editor: Sendable {
 extension PlannedEdit {
     /// Builds the operation's answer, and adds the `EditReport` that all edits share.
     ///
-    /// - `former`: the latest settings before the edit; `nil` if there was no command.
+    /// - Parameter former: the latest settings before the edit; `nil` if there was no command.
     fileprivate func answer(
         _ result: EditResult, step: AppliedStep?, in state: ReplicatedState,
         since former: ClusterSettings? = nil

@@ -8,8 +8,8 @@ enum LiteralWords {
 
     /// A warning for each placeholder, and for "none", which clears a value in other commands.
     ///
-    /// - `field`: what the values are, such as "alias".
-    /// - `clearing`: how to remove the value, as a phrase to follow "to remove it,".
+    /// - Parameter field: what the values are, such as "alias".
+    /// - Parameter clearing: how to remove the value, as a phrase to follow "to remove it,".
     static func warnings(about values: [String?], as field: String, clearing: String) -> [String] {
         values.compactMap(\.self).filter { value in
             value.lowercased() == "none" || placeholders.contains("\(value.prefix { $0 != "." })")

@@ -44,7 +44,7 @@ struct EditResult: Sendable {
 extension PlannedEdit<EditAnswer> {
     /// Plans an edit of guests or entries, or an undo. Throws if the cluster would refuse it.
     ///
-    /// - `complete`: adds to the answer, given the state after the edit.
+    /// - Parameter complete: adds to the answer, given the state after the edit.
     init(
         _ edit: Edit, in state: ReplicatedState,
         complete: @escaping @Sendable (inout EditAnswer, ReplicatedState) -> Void = { _, _ in }

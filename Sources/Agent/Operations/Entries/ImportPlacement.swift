@@ -222,7 +222,7 @@ struct ImportPlacement {
 
     /// The use of the target address that blocks the move; `nil` if there is none.
     ///
-    /// - `leaving`: the addresses whose entries move away.
+    /// - Parameter leaving: the addresses whose entries move away.
     private func objection(to move: Move, leaving: Set<ScopedAddress>) -> AddressUse? {
         leaving.contains(move.target) || move.placeholder != nil
             ? state.objection(toSuccessor: move.moved)

@@ -4,7 +4,7 @@ import Inventory
 
 extension GuestAnswer.Heard {
     /// An address seen in a VM's traffic, as the API shows it.
-    /// - `objection`: why the interface could not have the address, if it does not have it.
+    /// - Parameter objection: why the interface could not have the address, if it does not have it.
     init(_ heard: HeardAddress, on interface: GuestInterface, objection: HearingObjection?) {
         let evidence =
             switch heard.evidence {

@@ -24,7 +24,7 @@ struct AliasIndex {
 
     /// The owner names of the CNAME records that lead to a guest, also through a chain; sorted.
     ///
-    /// - `claims`: the guest's claims that hold.
+    /// - Parameter claims: the guest's claims that hold.
     func records(leadingTo claims: [Publication.Claim]) -> [DomainName] {
         guard !owners.isEmpty else { return [] }
         var open = claims.filter { $0.isHost || $0.target != nil }.map(\.name)

@@ -16,7 +16,7 @@ struct ListSelection {
     private let hostAddresses: Set<IPAddress>
 
     /// Prepares a filter for matching.
-    /// - `pool`: the network that the filter names.
+    /// - Parameter pool: the network that the filter names.
     init(_ filter: ListFilter, pool: ClaimPool?, among conflicts: AddressConflicts) {
         let state = conflicts.state
         self.conflicts = conflicts
@@ -44,8 +44,9 @@ struct ListSelection {
 
     /// Whether an address or a record is selected.
     ///
-    /// - `addresses`: those that it stands for, as guests have them or as they are published.
-    /// - `guests`: those that it belongs to.
+    /// - Parameter addresses: those that it stands for, as guests have them or as they are
+    ///   published.
+    /// - Parameter guests: those that it belongs to.
     func admits(_ addresses: [ScopedAddress], of guests: [GuestEntry]) -> Bool {
         let isMeant = { (found: ScopedAddress) in
             addresses.contains { $0 == found || $0.address == state.published(found).address }

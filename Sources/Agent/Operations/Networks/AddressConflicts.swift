@@ -12,7 +12,7 @@ struct AddressConflicts {
     let ofDevices: [DeviceConflict]
     private let deviceAddresses: Set<ScopedAddress>
 
-    /// - `isListening`: whether `listening.devices` is on.
+    /// - Parameter isListening: whether `listening.devices` is on.
     init(in state: ReplicatedState, isListening: Bool, atSeconds now: UInt64) {
         self.state = state
         ofDevices = state.deviceConflicts(isListening: isListening, atSeconds: now)

@@ -11,7 +11,7 @@ import Zones
 extension AddressRow {
     /// The API's row for one address of the address table, with its holder and other uses.
     ///
-    /// - `showsKeys`: whether claims have the keys that the caller may see.
+    /// - Parameter showsKeys: whether claims have the keys that the caller may see.
     init(_ address: ScopedAddress, among conflicts: AddressConflicts, showsKeys: Bool = true) {
         let state = conflicts.state
         let entry = state.addressTable.entry(of: address)
@@ -172,7 +172,7 @@ extension AddressUse.GatewayEvidence {
 
 extension NetworkSummary {
     /// A network and its utilisation, as the API shows them.
-    /// - `conflicts`: how many there are in the network.
+    /// - Parameter conflicts: how many there are in the network.
     init(_ known: KnownNetwork, _ usage: NetworkUsage, conflicts: Int) {
         let network = known.network
         self.init(prefix: "\(network.prefix)", routingDomain: network.routingDomain.name)

@@ -10,7 +10,8 @@ package struct DeviceHints: Sendable {
     /// The bit of an address that a device has made up itself, as phones do (IEEE 802, U/L).
     private static let locallyAdministered: UInt64 = 0x0200_0000_0000
 
-    /// - `registry`: looks up who has registered a MAC address; `nil` without such a database.
+    /// - Parameter registry: looks up who has registered a MAC address; `nil` without such a
+    ///   database.
     package init(registry: (@Sendable (MACAddress) -> String?)? = nil) { self.registry = registry }
 
     func vendor(of mac: MACAddress) -> String? {

@@ -10,7 +10,7 @@ struct HearingGaps {
     /// identifies its network.
     private let isShared: Bool
 
-    /// - `down`: the hosts whose agents are down.
+    /// - Parameter down: the hosts whose agents are down.
     init(of known: KnownNetwork, in state: ReplicatedState, down: Set<String>) {
         self.known = known
         self.state = state

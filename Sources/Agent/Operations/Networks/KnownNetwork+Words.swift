@@ -15,7 +15,7 @@ extension KnownNetwork {
 
     /// Tells the user where values of this origin are set, such as a section of the settings file.
     ///
-    /// - `path`: the settings file.
+    /// - Parameter path: the settings file.
     func place(of origin: Origin, path: String) -> String {
         let mapped = namesOrigin == .mapping ? domain : mapping?.domain.undotted
         return switch origin {

@@ -10,7 +10,8 @@ extension NetworkEdit {
     /// one without special rules if necessary. Throws if the file does not allow the requested
     /// names.
     ///
-    /// - `old`: its prefix so far; `nil` for `network add`, which takes nothing from a mapping.
+    /// - Parameter old: its prefix so far; `nil` for `network add`, which takes nothing from a
+    ///   mapping.
     func settleNames(of new: inout AddedNetwork, formerly old: ClaimPool?) throws(ControlError) {
         let pool = new.network.pool
         guard request.decidesNames || pool != (old ?? pool) else { return }

@@ -34,7 +34,7 @@ final class ReportedNames: Sendable {
 
     /// Stores the name that a router reported for a device. When full, evicts the oldest device.
     ///
-    /// - `name`: `nil` if the router says that there is none.
+    /// - Parameter name: `nil` if the router says that there is none.
     func record(_ name: String?, of mac: MACAddress, at address: IPAddress) {
         table.withLock { table in
             if table.reports[mac] == nil { table.order.append(mac) }

@@ -84,7 +84,7 @@ struct MailText {
 
     /// The lines that report a group of problems as ended.
     ///
-    /// - `group`: the code, and the guest, host or zone that all `keys` begin with.
+    /// - Parameter group: the code, and the guest, host or zone that all `keys` begin with.
     private static func paragraph(
         ended group: ProblemKey, keys: [ProblemKey], _ explainer: ProblemExplainer
     ) -> [String] {

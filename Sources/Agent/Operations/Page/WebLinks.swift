@@ -21,7 +21,7 @@ package final class WebLinks: Sendable {
     private let links = Mutex<[Link]>([])
 
     /// Creates an empty set of login links.
-    /// - `page`: the page's URL, with the slash at the end. The host's address may change.
+    /// - Parameter page: the page's URL, with the slash at the end. The host's address may change.
     package init(page: @escaping @Sendable () -> String) {
         self.page = page
     }

@@ -57,8 +57,8 @@ struct NamelessGuests: Sendable {
 
     /// Adds the notices that list guests without a name, grouped by cause.
     ///
-    /// - `displaced`: the guests whose address another guest has.
-    /// - `untrusted`: for each guest with a full name, the command that allows it.
+    /// - Parameter displaced: the guests whose address another guest has.
+    /// - Parameter untrusted: for each guest with a full name, the command that allows it.
     private mutating func addNotices(
         about groups: [Namelessness.Cause: [GuestID]], displaced: Set<GuestID>,
         untrusted: [GuestID: ShellCommand],

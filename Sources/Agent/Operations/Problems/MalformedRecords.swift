@@ -36,8 +36,8 @@ struct MalformedRecords {
 
     /// The faulty records of a set; none if it is in no zone, and so in no transfer.
     ///
-    /// - `outer`: the zone that has the set as part of a delegation.
-    /// - `keyName`: the update key that wrote the set.
+    /// - Parameter outer: the zone that has the set as part of a delegation.
+    /// - Parameter keyName: the update key that wrote the set.
     private func found(in set: RecordSet, outer: DomainName? = nil, keyName: String? = nil)
         -> [Found]
     {

@@ -43,7 +43,7 @@ struct NamelessGuest {
 
     /// The ways to give the guest a name, followed by the option to hide it.
     ///
-    /// - `count`: for a list that begins with this guest, how many guests it has.
+    /// - Parameter count: for a list that begins with this guest, how many guests it has.
     func remedies(forListOf count: Int? = nil) -> [Remedy] {
         var all = remediesOfCause
         if let first = listeningRemedy(count) {

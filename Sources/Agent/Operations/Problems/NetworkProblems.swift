@@ -5,8 +5,8 @@ import Problems
 extension ReplicatedState {
     /// Problems in the hosts' networks, one for each kind.
     ///
-    /// - `hasAPI`: this host also reads guests from Proxmox's API.
-    /// - `settledSeconds`: drift of guests that changed after this time is left out.
+    /// - Parameter hasAPI: this host also reads guests from Proxmox's API.
+    /// - Parameter settledSeconds: drift of guests that changed after this time is left out.
     ///
     /// `isUnsettled`: some was left out.
     func networkProblems(

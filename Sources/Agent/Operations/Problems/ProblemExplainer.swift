@@ -25,7 +25,7 @@ struct ProblemExplainer {
 
     /// Explains a problem. A short list of guests without a name gets one explanation per guest.
     ///
-    /// - `items`: those of a list that matter, if not all do.
+    /// - Parameter items: those of a list that matter, if not all do.
     func explanations(of problem: Problem, items: [String]? = nil) -> [Explanation] {
         let items = items ?? problem.allItems
         let guests = problem.guests(in: items.prefix(Self.listedGuests)).compactMap {

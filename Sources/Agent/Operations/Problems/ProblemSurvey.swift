@@ -69,8 +69,8 @@ package struct ProblemSurvey: Sendable {
 
     /// Updates the problem registry, and returns a snapshot of it.
     ///
-    /// - `thrift`: the last check of all guests is reused, even if the state has changed, for this
-    ///   multiple of its duration. That is less than a millisecond in a small cluster.
+    /// - Parameter thrift: the last check of all guests is reused, even if the state has changed,
+    ///   for this multiple of its duration. That is less than a millisecond in a small cluster.
     func overview(thrift: Int = 2) async -> Overview {
         let now = store.clock()
         let view = await stateView(parts.current)

@@ -64,8 +64,8 @@ struct NamingAdvice {
 
     /// Builds the remedies for a network without a domain: commands, or an edit of the settings.
     ///
-    /// - `found`: the network as a guest shows it.
-    /// - `name`: what to call it, if nobody has said anything of it.
+    /// - Parameter found: the network as a guest shows it.
+    /// - Parameter name: what to call it, if nobody has said anything of it.
     init(for found: Network, as name: String, in state: ReplicatedState, file: NetworkFile) {
         let networks = NetworkResolver(state, file: file)
         let known = networks.stated(overlapping: found.pool)

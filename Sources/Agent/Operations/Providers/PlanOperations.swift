@@ -146,8 +146,8 @@ struct PlanOperations: Sendable {
 
     /// Approves the plans of one provider.
     ///
-    /// - `isAlone`: the answer reports nothing else. Only then is it an error that the provider
-    ///   does not answer, since an error would hide what was approved elsewhere.
+    /// - Parameter isAlone: the answer reports nothing else. Only then is it an error that the
+    ///   provider does not answer, since an error would hide what was approved elsewhere.
     private func apply(
         _ request: ApplyRequest, _ reconciler: any Reconciler, isAlone: Bool
     ) async throws(ControlError) -> [ApplyAnswer.AppliedZone] {

@@ -11,7 +11,7 @@ import Zones
 extension ProviderForecast {
     /// Sums up the plan of a trial for the person who has to agree to it.
     ///
-    /// - `state`: with the settings that were tried.
+    /// - Parameter state: with the settings that were tried.
     package init(_ outcome: ProviderTrial.Outcome, in state: ReplicatedState) throws(ControlError) {
         self.init()
         let report = outcome.report

@@ -168,7 +168,7 @@ extension ReportedProblem {
 extension PublishingReport.ZoneReport {
     /// The entries that the plan's steps change; with `onlyDone`, only those that were changed.
     ///
-    /// - `released`: those that are released, in place of all others.
+    /// - Parameter released: those that are released, in place of all others.
     func entries(at provider: String, onlyDone: Bool, released: Bool = false) -> [EntryItem] {
         if let objects {
             return objects.entries(in: zone, at: provider, onlyDone: onlyDone, released: released)

@@ -13,7 +13,7 @@ extension PublishingReport {
     /// The result of an approval: one line for each zone, and one for the record sets without a
     /// zone. If the provider's zones could not be found, one line says why.
     ///
-    /// - `isWhole`: the approval was for all zones.
+    /// - Parameter isWhole: the approval was for all zones.
     func appliedZones(
         approvedBefore: Set<String>, isWhole: Bool
     ) -> [ApplyAnswer.AppliedZone] {

@@ -25,7 +25,7 @@ extension PublishingReport.ZoneReport {
 
     /// Names the entries that a command has skipped; `nil` if there are none.
     ///
-    /// - `verb`: what the command does to an entry, such as "removed".
+    /// - Parameter verb: what the command does to an entry, such as "removed".
     func skippedProblem(at provider: String, verb: String, command: Phrase) -> ReportedProblem? {
         let left = skipped
         guard !left.isEmpty else { return nil }

@@ -30,7 +30,7 @@ extension PlannedEdit<RecordChangeAnswer> {
 
     /// This edit of static records, extended to also remove records written with update keys.
     ///
-    /// - `keyName`: the key that the request names, if any.
+    /// - Parameter keyName: the key that the request names, if any.
     func removing(_ removals: [KeyedRemoval], of keyName: String? = nil) -> Self {
         var edit = RecordEdit([])
         if case .editRecords(let own)? = command { edit = own }

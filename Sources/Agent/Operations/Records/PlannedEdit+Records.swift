@@ -7,10 +7,10 @@ import Zones
 extension PlannedEdit<RecordChangeAnswer> {
     /// Plans a change of static records that `review` describes.
     ///
-    /// - `remarks`: remarks besides the findings of the review.
-    /// - `lines`: the line of a file at which each record set begins.
-    /// - `zone`: set if the change is one that `zone undo` knows.
-    /// - `leases`: what it does to records of a key.
+    /// - Parameter remarks: remarks besides the findings of the review.
+    /// - Parameter lines: the line of a file at which each record set begins.
+    /// - Parameter zone: set if the change is one that `zone undo` knows.
+    /// - Parameter leases: what it does to records of a key.
     init(
         _ command: Command.Body?, _ review: StaticReview, remarks: [RecordRemark] = [],
         lines: [RecordSetKey: Int] = [:], zone: DomainName? = nil, leases: [KeyedStep] = []

@@ -8,7 +8,8 @@ extension PlannedEdit<RecordChangeAnswer> {
     /// Plans one edit that removes exactly these static records, in any zones. Throws if one of
     /// them is missing.
     ///
-    /// - `records`: each with its name, type and data as lists show them, separated by blanks.
+    /// - Parameter records: each with its name, type and data as lists show them, separated by
+    ///   blanks.
     init(removing records: [String], isDryRun: Bool, _ state: ReplicatedState) throws(ControlError)
     {
         var listed: [RecordSetKey: Set<String>] = [:]

@@ -15,8 +15,9 @@ struct RecordName {
     let outer: DomainName?
 
     /// Resolves the record name of a request. Throws if it is invalid or in none of the zones.
-    /// - `text`: absolute or relative to `zone`; "@" is the zone, an address its PTR name.
-    /// - `isRemoval`: records whose zone is gone count too, as if they were in the root zone.
+    /// - Parameter text: absolute or relative to `zone`; "@" is the zone, an address its PTR name.
+    /// - Parameter isRemoval: records whose zone is gone count too, as if they were in the root
+    ///   zone.
     init(
         _ text: String, type: String?, in zone: String?, isRemoval: Bool = false,
         _ state: ReplicatedState

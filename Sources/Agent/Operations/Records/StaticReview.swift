@@ -24,7 +24,7 @@ struct StaticReview {
     private let counts: (added: Int, changed: Int, removed: Int)
 
     /// Audits the changes against the state, and finds the guests that would lose names.
-    /// - `scope`: the zones that the change is about.
+    /// - Parameter scope: the zones that the change is about.
     init(
         _ changes: ZoneAudit.Changes, in apex: DomainName,
         scope: ZoneAudit.Scope = ZoneAudit.Scope(), _ state: ReplicatedState
@@ -90,8 +90,8 @@ struct StaticReview {
     }
 
     /// The API's answer, with the differences, errors and warnings of the review.
-    /// - `remarks`: remarks besides the findings of the review.
-    /// - `line`: the line in the file where a record set begins.
+    /// - Parameter remarks: remarks besides the findings of the review.
+    /// - Parameter line: the line in the file where a record set begins.
     func answer(
         _ outcome: RecordChangeAnswer.Outcome, index: UInt64, remarks: [RecordRemark] = [],
         line: (RecordSetKey) -> Int? = { _ in nil }

@@ -14,7 +14,7 @@ struct NewDomainCheck: Sendable {
 
     /// Runs an edit, and adds a warning to its answer if the domain was in use before.
     ///
-    /// - `network`: the name or prefix of the network whose guests get names in the domain.
+    /// - Parameter network: the name or prefix of the network whose guests get names in the domain.
     func warning<Answer: EditResponse>(
         about domain: String?, for network: String? = nil,
         in edit: () async throws(ControlError) -> Answer

@@ -93,9 +93,10 @@ struct ResolverOperations: Sendable {
 extension ForwardingServer {
     /// A member's name server as others can reach it; `nil` if they cannot.
     ///
-    /// - `reported`: the addresses that the member reported; `nil` if it did not answer. Its
-    ///   addresses among the members are used then, with another member's port.
-    /// - `isOwn`: it is this host, for which addresses that only it can reach are useful too.
+    /// - Parameter reported: the addresses that the member reported; `nil` if it did not answer.
+    ///   Its addresses among the members are used then, with another member's port.
+    /// - Parameter isOwn: it is this host, for which addresses that only it can reach are useful
+    ///   too.
     init?(_ member: Member, reported: [String]?, port: UInt16?, isOwn: Bool) {
         let hosts = member.addresses.compactMap { MemberAddress($0) }
             .compactMap { IPAddress($0.host) }

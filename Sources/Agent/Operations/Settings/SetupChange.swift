@@ -17,7 +17,7 @@ struct SetupChange {
     private(set) var renaming: (former: DomainName, new: DomainName)?
     private let present: ClusterSettings
 
-    /// - `initialZone`: the zone that hosts have until the first domain replaces it.
+    /// - Parameter initialZone: the zone that hosts have until the first domain replaces it.
     init(
         _ draft: SetupDraft, from present: ClusterSettings, to wanted: ClusterSettings,
         initialZone: DomainName?

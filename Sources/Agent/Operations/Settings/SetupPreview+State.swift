@@ -50,7 +50,7 @@ extension SetupPreview.Arrival {
 }
 
 extension FormerDomain {
-    /// - `state`: with the new domain in force.
+    /// - Parameter state: with the new domain in force.
     fileprivate init(_ domain: DomainName, in state: ReplicatedState) {
         self.init(name: domain.undotted)
         let zones = state.zones

@@ -293,7 +293,7 @@ extension SigningOperations {
         }
     }
 
-    /// - `mayBeRemoved`: a zone of which only the keys are left counts too.
+    /// - Parameter mayBeRemoved: a zone of which only the keys are left counts too.
     private func zone(called name: String, mayBeRemoved: Bool = false) async throws(ControlError)
         -> DomainName
     {

@@ -113,7 +113,7 @@ extension Problem {
 extension HealthAnswer {
     /// The health answer for a host whose agent is not running.
     ///
-    /// - `rest`: the result of the checks that are possible without one.
+    /// - Parameter rest: the result of the checks that are possible without one.
     package init(withoutAgent rest: HealthAnswer?) {
         let stopped = Problem.agentStopped
         let check = Check(stopped.checkName, [stopped], well: nil)

@@ -29,7 +29,7 @@ struct LocalAgent: Sendable {
     /// members: its state may be out of date, and it could change nothing alone. A process of
     /// root's becomes the owner of the data directory first.
     ///
-    /// - `appliesSettings`: the file's settings are put into force first.
+    /// - Parameter appliesSettings: the file's settings are put into force first.
     static func run<Answer: Sendable>(
         _ loaded: ConfigurationFile.Loaded, appliesSettings: Bool, logger: Logger,
         _ verb: @escaping @Sendable (LocalAgent) async throws -> Answer

@@ -21,9 +21,9 @@ package struct NetBoxVerb: Sendable {
 
     /// Creates missing fields and checks the token's permissions. Returns whether all is there.
     ///
-    /// - `administrator`: a token that may create custom fields; `nil` to use the agent's.
-    /// - `say`: prints one line.
-    /// - `agrees`: asks the user whether to create the fields.
+    /// - Parameter administrator: a token that may create custom fields; `nil` to use the agent's.
+    /// - Parameter say: prints one line.
+    /// - Parameter agrees: asks the user whether to create the fields.
     package func run(
         administrator: String?, say: (String) throws -> Void, agrees: () -> Bool
     ) async throws -> Bool {

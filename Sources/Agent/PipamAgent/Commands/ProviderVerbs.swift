@@ -7,7 +7,7 @@ import Logging
 package enum ProviderVerbs {
     /// Compares all zones with the providers and writes the differences.
     ///
-    /// - `resumes`: resumes publishing first.
+    /// - Parameter resumes: resumes publishing first.
     package static func reconcile(
         path: String?, environment: [String: String], _ request: ReconcileRequest, resumes: Bool,
         warn: (String) -> Void

@@ -24,9 +24,10 @@ package enum BackupFile {
 
     /// Formats a backup's content as the text of its file.
     ///
-    /// - `lines`: further lines for people, by name.
-    /// - `reader`: the public key that the backup is encrypted for; `nil` for no encryption.
-    /// - `holdsKeys`: the backup contains private keys of zones.
+    /// - Parameter lines: further lines for people, by name.
+    /// - Parameter reader: the public key that the backup is encrypted for; `nil` for no
+    ///   encryption.
+    /// - Parameter holdsKeys: the backup contains private keys of zones.
     package static func text(
         _ content: [UInt8], lines: KeyValuePairs<String, String>, reader: [UInt8]?, holdsKeys: Bool
     ) throws(OpenSSLError) -> String {

@@ -7,7 +7,7 @@ extension CommandAuthor {
 
     /// The author of a request.
     ///
-    /// - `host`: the host that got the request, if the request does not name one.
+    /// - Parameter host: the host that got the request, if the request does not name one.
     package init(_ author: ControlAuthor, host: String = "") {
         self.init(
             user: User(author.user), login: author.login.map { User($0) },

@@ -57,8 +57,8 @@ package final class HistoryLog: Sendable {
 
     /// Creates the history writer. No file is opened before `begin`.
     ///
-    /// - `directory`: has a subdirectory for each cluster that this host has belonged to.
-    /// - `keptSeconds`: how long the history is kept.
+    /// - Parameter directory: has a subdirectory for each cluster that this host has belonged to.
+    /// - Parameter keptSeconds: how long the history is kept.
     package init(
         directory: String, keptSeconds: UInt64, logger: Logger,
         clock: @escaping @Sendable () -> UInt64 = WallClock.nowSeconds
@@ -279,7 +279,8 @@ extension HistoryLog {
 
     /// Returns when something was written, and at `instant` at the latest.
     ///
-    /// - `index`: returns at once if the files cover later log entries than this one already.
+    /// - Parameter index: returns at once if the files cover later log entries than this one
+    ///   already.
     package func wait(
         until instant: ContinuousClock.Instant, beyond index: UInt64 = .max
     ) async {

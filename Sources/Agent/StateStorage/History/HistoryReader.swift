@@ -13,8 +13,8 @@ package struct HistorySubject: Sendable {
 
     /// Parses the name, address or guest that a query asks about.
     ///
-    /// - `guests`: the VMIDs of guests that have this name now.
-    /// - `whole`: the name with its domain, if the text is short for an entry's.
+    /// - Parameter guests: the VMIDs of guests that have this name now.
+    /// - Parameter whole: the name with its domain, if the text is short for an entry's.
     package init(_ text: String, guests: some Sequence<UInt32>, whole: String? = nil) {
         let number = UInt32(text)
         let mac = text.count(where: \.isHexDigit) == 12 ? MACAddress(text) : nil
@@ -53,7 +53,7 @@ package struct HistoryReader: Sendable {
 
     /// Creates a reader that runs one query over these files.
     ///
-    /// - `subject`: `nil` to find everything.
+    /// - Parameter subject: `nil` to find everything.
     package init(segments: [HistoryFiles.Segment], query: HistoryQuery, subject: HistorySubject?) {
         self.segments = segments
         self.query = query

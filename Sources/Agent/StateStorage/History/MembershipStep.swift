@@ -60,7 +60,7 @@ struct MembershipStep: Sendable {
 extension HistoryItem.Origin {
     /// Creates the origin of a change, attributed to its author if it has one.
     ///
-    /// - `author`: the person who asked for the change, whose host and request go first.
+    /// - Parameter author: the person who asked for the change, whose host and request go first.
     init(index: UInt64, time: UInt64, host: String, cause: String, author: CommandAuthor?) {
         self.init(index: index, time: time, host: host, cause: cause)
         guard let author else { return }

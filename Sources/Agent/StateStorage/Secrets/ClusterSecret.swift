@@ -34,7 +34,7 @@ package struct ClusterSecret: Hashable, Sendable {
     /// Derives octets from the secret and a purpose. They are the same on every node, and reveal
     /// nothing about the secret or other purposes.
     ///
-    /// - `octets`: 0...8,160.
+    /// - Parameter count: 0...8,160.
     package func derive(_ purpose: String, octets count: Int) -> [UInt8] {
         KeyDerivation.hkdf(
             octets, salt: [], info: Array("pipam derives \(purpose)".utf8), octets: count)

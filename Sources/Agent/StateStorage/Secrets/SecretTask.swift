@@ -25,7 +25,7 @@ package struct SecretTask: Sendable {
 
     /// Creates the task for one node.
     ///
-    /// - `key`: decrypts the copies for `node`.
+    /// - Parameter key: decrypts the copies for `node`.
     package init(
         stateStore: StateStore, node: NodeID, key: AgreementKey, secretStore: SecretStore,
         logger: Logger,

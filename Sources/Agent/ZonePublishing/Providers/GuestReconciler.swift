@@ -31,10 +31,10 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
 
     /// Creates the reconciler for one provider.
     ///
-    /// - `server`: the same server, as it gives out addresses.
-    /// - `onReport`: called with the report of each finished request.
-    /// - `settling`: how long a former leader's request may continue before that node notices the
-    ///   new leader.
+    /// - Parameter server: the same server, as it gives out addresses.
+    /// - Parameter onReport: called with the report of each finished request.
+    /// - Parameter settling: how long a former leader's request may continue before that node
+    ///   notices the new leader.
     package init(
         provider: P, claimsAt server: AddressServers.Entry? = nil, stateStore: StateStore,
         onReport: @escaping @Sendable (PublishingReport, PublishingRequest) -> Void = { _, _ in },

@@ -29,8 +29,8 @@ package struct ProviderTrial {
 
     /// Prepares the trial of the provider `name`.
     ///
-    /// - `state`: with the settings of `configuration` in force.
-    /// - `caFile`: the file to read in place of the provider's `ca_file`.
+    /// - Parameter state: with the settings of `configuration` in force.
+    /// - Parameter caFile: the file to read in place of the provider's `ca_file`.
     package init(
         _ name: String, of configuration: Configuration, state: ReplicatedState, caFile: String?
     ) {
@@ -66,7 +66,7 @@ package struct ProviderTrial {
 
     /// Creates the custom fields that NetBox lacks.
     ///
-    /// - `token`: one that may do so; `nil` for the provider's own.
+    /// - Parameter token: one that may do so; `nil` for the provider's own.
     package func makeFields(token: String?) async throws {
         guard let settings = NetBoxSettings(configuration, cluster: cluster) else { return }
         let setup = try NetBoxSetup(settings, token: token.flatMap { Secret($0) })

@@ -19,7 +19,8 @@ extension Configuration {
     /// A reconciler for each provider, with its schedule. This reads the files of CAs and connects
     /// to no server.
     ///
-    /// - `cluster`, `interim`: see `ReplicatedState.markingCluster` and `interimCluster`.
+    /// - Parameter cluster: see `ReplicatedState.markingCluster`.
+    /// - Parameter interim: see `ReplicatedState.interimCluster`.
     package func makeReconcilers(
         cluster: ClusterID, interim: ClusterID? = nil, stateStore: StateStore,
         onReport: @escaping PublishingListener

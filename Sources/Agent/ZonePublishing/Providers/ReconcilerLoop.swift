@@ -121,7 +121,7 @@ package struct ReconcilerLoop: Sendable {
     /// When the provider's problems are checked again; `nil` if it has none but those that wait for
     /// an approval.
     ///
-    /// - `last`: when the last request ran.
+    /// - Parameter last: when the last request ran.
     private func nextRecheck(
         after last: Range<ContinuousClock.Instant>
     ) -> ContinuousClock.Instant? {

@@ -37,9 +37,9 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
 
     /// Creates the reconciler for one provider.
     ///
-    /// - `onReport`: called with the report of each finished request.
-    /// - `settling`: how long a former leader's request may continue before that node notices the
-    ///   new leader.
+    /// - Parameter onReport: called with the report of each finished request.
+    /// - Parameter settling: how long a former leader's request may continue before that node
+    ///   notices the new leader.
     package init(
         provider: P, stateStore: StateStore,
         onReport: @escaping @Sendable (PublishingReport, PublishingRequest) -> Void = { _, _ in },

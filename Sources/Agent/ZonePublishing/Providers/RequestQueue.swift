@@ -15,7 +15,7 @@ actor RequestQueue {
     /// The signals of the requests that wait, each sent when it is the request's turn.
     private var waiting: [Signal] = []
 
-    /// - `onReport`: called with the report of each finished request.
+    /// - Parameter onReport: called with the report of each finished request.
     init(
         provider: String,
         onReport: @escaping @Sendable (PublishingReport, PublishingRequest) -> Void

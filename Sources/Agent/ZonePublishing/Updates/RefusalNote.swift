@@ -77,7 +77,7 @@ extension RefusalNote {
 
     /// Words a refused signature. No remedy has a name that the sender could choose.
     ///
-    /// - `secretPlace`: where this host has the secret of a key of the settings.
+    /// - Parameter secretPlace: where this host has the secret of a key of the settings.
     init(_ failure: SignatureFailure, host: String, secretPlace: String? = nil) {
         let key = Self.word(failure.key)
         let sender = Self.word(failure.sender)

@@ -17,7 +17,8 @@ struct RefusalTable {
 
     /// Adds a refusal at this host. Returns whether the notice names one more sender or key.
     ///
-    /// - `floor`: the least version, from the time of day, so that a restarted host is not behind.
+    /// - Parameter floor: the least version, from the time of day, so that a restarted host is not
+    ///   behind.
     mutating func add(_ refusal: RefusalNote, floor: UInt64, at now: Int64) -> Bool {
         let former = notes[refusal.topic] ?? []
         var note = refusal

@@ -27,7 +27,7 @@ struct DiskLog: ~Copyable {
 
     /// Reads the whole log and changes nothing.
     ///
-    /// - `marked`: the last entry that is known to have been synced.
+    /// - Parameter marked: the last entry that is known to have been synced.
     static func inspect(
         _ directory: String, marked: LogPosition
     ) throws(ConsensusError) -> LogFindings {

@@ -116,7 +116,7 @@ final class Mailbox: Sendable {
 
     /// Removes and returns all inputs. Waits for the first one for at most this long.
     ///
-    /// - `defersResponses`: answers to heartbeats do not end the wait.
+    /// - Parameter defersResponses: answers to heartbeats do not end the wait.
     func dequeue(within wait: Duration, defersResponses: Bool = false) -> [Input] {
         reader.recordProgress()
         let hasDeferred = state.withLock { state in

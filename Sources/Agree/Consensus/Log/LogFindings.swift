@@ -49,7 +49,7 @@ package struct LogFindings: Hashable, Sendable {
 
     /// Reads a log that is kept in memory. Throws `logDamaged` if no replica can have written it.
     ///
-    /// - `marked`: the last entry that is known to have been synced.
+    /// - Parameter marked: the last entry that is known to have been synced.
     package init(of records: [LogRecord], marked: LogPosition) throws(ConsensusError) {
         var request = OctetWriter()
         request.put(marked.index)
@@ -82,8 +82,9 @@ package struct LogFindings: Hashable, Sendable {
 extension LogContents {
     /// The contents of a log after a snapshot.
     ///
-    /// - `state`: the last one; its term is 0 if there is none.
-    /// - `entries`: all after the snapshot, perhaps with some that a leader's snapshot replaced.
+    /// - Parameter state: the last one; its term is 0 if there is none.
+    /// - Parameter entries: all after the snapshot, perhaps with some that a leader's snapshot
+    ///   replaced.
     package init(
         snapshot: SnapshotDescriptor?, state: HardState, _ entries: [LogEntry],
         _ found: LogFindings

@@ -3,8 +3,9 @@ extension WriteAheadLog {
     /// cluster. The log begins with a snapshot of this state, whose only voter is the replica. The
     /// directory has to exist and to be empty.
     ///
-    /// - `position`: the index of the last entry in the state, and a term later than any before.
-    /// - `nextChunk`: gives the state's octets piece by piece, and `nil` at the end.
+    /// - Parameter position: the index of the last entry in the state, and a term later than any
+    ///   before.
+    /// - Parameter nextChunk: gives the state's octets piece by piece, and `nil` at the end.
     package static func createAlone(
         in directory: String, identity: LogIdentity, position: LogPosition,
         nextChunk: () -> [UInt8]?

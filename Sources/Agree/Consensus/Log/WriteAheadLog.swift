@@ -90,7 +90,7 @@ package final class WriteAheadLog: ReplicaLog {
 
     /// Opens a log that exists; only one process can. Call `load` next.
     ///
-    /// - `isOnlyRead`: no file is changed, and `append` fails.
+    /// - Parameter isOnlyRead: no file is changed, and `append` fails.
     package init(
         in directory: String, identity: LogIdentity, isOnlyRead: Bool = false
     ) throws(ConsensusError) {

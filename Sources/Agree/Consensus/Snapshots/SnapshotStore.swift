@@ -17,7 +17,7 @@ package struct SnapshotStore: Sendable {
 
     /// Opens the store, and removes the files that an earlier process left unfinished.
     ///
-    /// - `isOnlyRead`: removes nothing and creates no directory.
+    /// - Parameter isOnlyRead: removes nothing and creates no directory.
     package init(directory: String, isOnlyRead: Bool = false) throws(ConsensusError) {
         self.directory = directory
         guard !isOnlyRead else { return }

@@ -52,7 +52,7 @@ extension HeardAddressValidator {
     /// another running guest has the address. A container that has seized an address therefore does
     /// not win it when the other guest restarts.
     ///
-    /// - `isNew`: the container has just got the address.
+    /// - Parameter isNew: the container has just got the address.
     package func mayBeLeased(
         _ address: IPAddress, on nic: GuestInterface, to guest: Guest, isNew: Bool
     ) -> Bool {

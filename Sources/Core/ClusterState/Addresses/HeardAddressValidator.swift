@@ -59,8 +59,8 @@ package struct HeardAddressValidator {
     /// Returns why a NIC may not have an address that was heard on its port; `nil` if it may. An
     /// accepted address gets a name only if `isMapped` is true as well.
     ///
-    /// - `hasAnswered`: the VM answered a probe for the address that was sent to the NIC's MAC
-    ///   address.
+    /// - Parameter hasAnswered: the VM answered a probe for the address that was sent to the NIC's
+    ///   MAC address.
     package mutating func objection(
         to heard: HeardAddress, on interface: GuestInterface, of guest: Guest,
         hasAnswered: Bool = false

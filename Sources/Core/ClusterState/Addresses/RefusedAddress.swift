@@ -21,8 +21,8 @@ extension HeardAddressValidator {
     /// The refused address that leaves an interface of the guest without a name; `nil` if there is
     /// none. Addresses heard beside an accepted one are ignored.
     ///
-    /// - `isNamed`: the guest has a name for another address. Then announcements do not matter, nor
-    ///   do machines behind it.
+    /// - Parameter isNamed: the guest has a name for another address. Then announcements do not
+    ///   matter, nor do machines behind it.
     package mutating func refusedAddress(of guest: Guest, isNamed: Bool) -> RefusedAddress? {
         var refused: [RefusedAddress] = []
         for interface in guest.interfaces {

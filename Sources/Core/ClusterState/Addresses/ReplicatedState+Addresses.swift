@@ -36,7 +36,8 @@ extension ReplicatedState {
     /// The numeric ranges of the declared networks nested inside a pool. Address selection for the
     /// pool skips them.
     ///
-    /// - `ranges`: where to choose. One that lies wholly in an inner network means that network.
+    /// - Parameter ranges: where to choose. One that lies wholly in an inner network means that
+    ///   network.
     package func innerNumbers(
         of pool: ClaimPool, choosingIn ranges: [ClosedRange<UInt128>] = []
     ) -> [ClosedRange<UInt128>] {

@@ -98,7 +98,7 @@ extension ReplicatedState {
     /// The allocations to be removed at their servers, since nobody claims the address: sorted by
     /// number, at most `limit`.
     ///
-    /// - `seconds`: the time now.
+    /// - Parameter seconds: the time now.
     package func idleAllocations(atSeconds seconds: UInt64, limit: Int) -> [Allocation] {
         let idle = allocationTable.allocations.values.filter { allocation in
             let age = max(seconds, allocation.sinceSeconds) - min(seconds, allocation.sinceSeconds)

@@ -75,8 +75,8 @@ extension ReplicatedState {
 
     /// Why a request cannot have an address; `nil` if it can.
     ///
-    /// - `isChosen`: the request does not name the address itself.
-    /// - `reservation`: the one that the claim is to hold the address for.
+    /// - Parameter isChosen: the request does not name the address itself.
+    /// - Parameter reservation: the one that the claim is to hold the address for.
     package func objection(
         to address: IPAddress, for request: ClaimRequest, isChosen: Bool = false,
         reserving reservation: Reservation? = nil

@@ -187,8 +187,8 @@ package struct DeviceTable: Sendable {
 
     /// Forgets the devices that have not been seen for too long; sooner inside DHCP ranges.
     ///
-    /// - `pools`: the DHCP ranges in a routing domain.
-    /// - `isKept`: whether a sighting stays however old it is.
+    /// - Parameter pools: the DHCP ranges in a routing domain.
+    /// - Parameter isKept: whether a sighting stays however old it is.
     mutating func expire(
         atSeconds now: UInt64, pools: (RoutingDomain) -> [AddressRange],
         isKept: (ScopedAddress, MACAddress) -> Bool

@@ -48,7 +48,7 @@ struct NetworkDevices: Equatable, Sendable {
 
     /// Updates known devices from a report and adds new ones, except from proxy ARP or a flood.
     ///
-    /// - `hasRoom`: the cluster's table is not full.
+    /// - Parameter hasRoom: the cluster's table is not full.
     mutating func record(
         _ report: DeviceReport, of senders: DeviceTable.Senders, _ rules: DerivationRules,
         hasRoom: Bool, atSeconds now: UInt64

@@ -123,7 +123,7 @@ extension ReplicatedState {
     /// The duplicate addresses whose holders still have them, sorted. One that no host will ask
     /// about again lasts ten minutes. A device that came with a flood counts only if it answers.
     ///
-    /// - `isListening`: hosts hear devices, and so ask them without a scan.
+    /// - Parameter isListening: hosts hear devices, and so ask them without a scan.
     package func deviceConflicts(isListening: Bool, atSeconds now: UInt64) -> [DeviceConflict] {
         let all = devices.networks.flatMap { pool, network in
             network.devices.values.compactMap { device in

@@ -71,7 +71,7 @@ extension EditPlan {
     /// Throws unless the entry can have its address and name. If the edit `replaces`, clears the
     /// record that holds the name.
     ///
-    /// - `left`: the addresses whose entries move in the same edit.
+    /// - Parameter left: the addresses whose entries move in the same edit.
     private mutating func check(
         _ new: OwnEntry, after former: OwnEntry?, _ edit: EntryEdit, left: Set<ScopedAddress>
     ) throws(Refusal) {
@@ -126,7 +126,7 @@ extension ReplicatedState {
     /// Why an entry cannot have its address; `nil` if it can. A note can be put on any address, and
     /// an existing entry keeps its address whoever else has come to use it.
     ///
-    /// - `claim`: the key of the claim that found the address.
+    /// - Parameter claim: the key of the claim that found the address.
     package func objection(
         to new: OwnEntry, after former: OwnEntry?, claim: ClaimKey? = nil
     ) -> AddressUse? {

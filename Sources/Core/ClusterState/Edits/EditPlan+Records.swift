@@ -67,7 +67,8 @@ extension EditPlan {
     /// Plans how entries, aliases and PTR records follow changes to static records. The plan does
     /// not include the given changes themselves.
     ///
-    /// - `isImport`: they are undone by making them backwards, so entries keep their stamps.
+    /// - Parameter isImport: they are undone by making them backwards, so entries keep their
+    ///   stamps.
     init(
         following given: ZoneAudit.Changes, in zone: DomainName?, isImport: Bool = true,
         _ state: ReplicatedState

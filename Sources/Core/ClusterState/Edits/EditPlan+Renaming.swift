@@ -6,8 +6,9 @@ extension EditPlan {
     /// Moves the names and aliases of entries to the domains that other settings give their
     /// networks. One that is in use there stays as it is.
     ///
-    /// - `joined`: the settings with the added networks.
-    /// - `revision`: the change that they undo. Older names did not come with it, so they stay.
+    /// - Parameter joined: the settings with the added networks.
+    /// - Parameter revision: the change that they undo. Older names did not come with it, so they
+    ///   stay.
     init(
         following joined: ClusterSettings, undoing revision: Revision? = nil,
         _ state: ReplicatedState
@@ -59,7 +60,7 @@ extension EditPlan {
 
     /// Whether an entry can have a record at a name without taking anything from anybody.
     ///
-    /// - `overKeys`: it may cover a key's record that leads elsewhere, as it did before.
+    /// - Parameter overKeys: it may cover a key's record that leads elsewhere, as it did before.
     func isFree(
         _ name: DomainName, for entry: OwnEntry, as type: RecordType, overKeys: Bool = false
     ) -> Bool {

@@ -82,8 +82,8 @@ struct EditPlan {
 
     /// Adds an entry with its records. A PTR record of a guest or of the operator's stays.
     ///
-    /// - `formerName`: the name that it keeps pointing to if it has none, since that record was
-    ///   removed or leads elsewhere.
+    /// - Parameter formerName: the name that it keeps pointing to if it has none, since that record
+    ///   was removed or leads elsewhere.
     mutating func add(_ new: OwnEntry, formerName: DomainName? = nil) {
         var entry = new
         entry.name = new.name ?? formerName
@@ -111,7 +111,7 @@ struct EditPlan {
 
     /// Adds a PTR record for the entry's address, unless it has one or is in no reverse zone.
     ///
-    /// - `target`: `nil` for the entry's name.
+    /// - Parameter target: `nil` for the entry's name.
     mutating func addPointer(of entry: OwnEntry, to target: DomainName? = nil) {
         guard let name = target ?? entry.name, let pointer = pointerKey(of: entry),
             set(pointer) == nil,

@@ -15,7 +15,7 @@ extension Command {
 
     /// Reads a command.
     ///
-    /// - `cluster`: the cluster whose log it is in; guests in it carry only their numbers.
+    /// - Parameter cluster: the cluster whose log it is in; guests in it carry only their numbers.
     package init(decoding bytes: [UInt8], cluster: ClusterID?) throws(ClusterStateError) {
         try self.init(Wire.decode(bytes, "a command"), cluster: cluster)
     }

@@ -179,7 +179,7 @@ extension EditStep.Record {
 extension EditStep {
     /// Decodes one step of a revision.
     ///
-    /// - `cluster`: `nil` where there are no guests.
+    /// - Parameter cluster: `nil` where there are no guests.
     init(_ message: MessageRevision.Step, cluster: ClusterID?) throws(ClusterStateError) {
         let cluster = cluster ?? ClusterID(high: 0, low: 0)
         switch message.step {

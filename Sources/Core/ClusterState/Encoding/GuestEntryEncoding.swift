@@ -54,7 +54,7 @@ extension GuestEntry {
 extension GuestEntry.Stamp {
     /// Encodes the stamp together with the name that it is for.
     ///
-    /// - `until`: when it is forgotten; 0 for what the guest has now.
+    /// - Parameter until: when it is forgotten; 0 for what the guest has now.
     fileprivate func message(
         of name: DomainName, until: UInt64 = 0
     ) -> MessageGuestEntry.HeldName {

@@ -15,8 +15,8 @@ extension Proposal {
 
     /// Reads a proposal.
     ///
-    /// - `cluster`: the cluster whose log it is in; guests in it carry only their numbers. A
-    ///   proposal that founds the cluster names it itself.
+    /// - Parameter cluster: the cluster whose log it is in; guests in it carry only their numbers.
+    ///   A proposal that founds the cluster names it itself.
     package init(decoding bytes: [UInt8], cluster: ClusterID?) throws(ClusterStateError) {
         let message: MessageProposal = try Wire.decode(bytes, "a proposal")
         var cluster = cluster

@@ -6,7 +6,7 @@ import Zones
 extension ZoneChangeRecord {
     /// Decodes one piece of a zone's undo data, which a snapshot may split over several records.
     ///
-    /// - `earlier`: what the pieces before said; `nil` for the first.
+    /// - Parameter earlier: what the pieces before said; `nil` for the first.
     init(
         _ message: MessageZoneChangeRecord, after earlier: ZoneChangeRecord?
     ) throws(ClusterStateError) {

@@ -153,7 +153,8 @@ extension ReplicatedState {
 
     /// Stores a changed guest entry, derives its claims as of a time, and passes them to the zones.
     ///
-    /// - `isRestored`: the entry is from a snapshot, and the zones are built after all guests.
+    /// - Parameter isRestored: the entry is from a snapshot, and the zones are built after all
+    ///   guests.
     mutating func derive(
         _ entry: GuestEntry, atSeconds seconds: UInt64, isRestored: Bool = false
     ) {

@@ -53,8 +53,8 @@ extension ReplicatedState {
     /// Every zone gets a new serial: the lost members may have served other content under the
     /// serials that this node knows, and under later ones.
     ///
-    /// - `serials`: those that other servers have of the zones, as far as they were asked.
-    /// - `seconds`: the time, since 1970.
+    /// - Parameter serials: those that other servers have of the zones, as far as they were asked.
+    /// - Parameter seconds: the time, since 1970.
     package mutating func becomeSoleMember(
         as node: NodeID, replica: UInt64, serials: [DomainName: SerialNumber] = [:],
         atSeconds seconds: UInt64 = 0

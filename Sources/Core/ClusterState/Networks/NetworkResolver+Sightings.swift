@@ -18,7 +18,7 @@ extension NetworkResolver {
     /// Returns every network that is configured, or known from SDN, hosts, guests or claims;
     /// sorted.
     ///
-    /// - `withHeard`: also use addresses that are known only from traffic on VMs' ports.
+    /// - Parameter withHeard: also use addresses that are known only from traffic on VMs' ports.
     package func all(withHeard: Bool = true) -> [KnownNetwork] {
         let sightings = Dictionary(grouping: sightings, by: \.key.pool)
         let declared = (file.foreman + state.settings.networks).map(\.pool)

@@ -25,7 +25,7 @@ package struct NetworkUsage: Sendable {
 
     /// Computes a network's usage. The cost grows with the number of runs of adjacent addresses.
     ///
-    /// - `seen`: that of the whole state, if several networks are counted.
+    /// - Parameter seen: that of the whole state, if several networks are counted.
     package init(of known: KnownNetwork, in state: ReplicatedState, seen: SeenInfrastructure? = nil)
     {
         let network = known.network

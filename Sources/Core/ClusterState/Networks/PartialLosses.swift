@@ -12,7 +12,7 @@ package struct PartialLosses: Sendable {
 
     /// Computes the losses by comparing each guest's records before and after the change.
     ///
-    /// - `state`: before the change.
+    /// - Parameter state: before the change.
     package init(by change: NetworkChange, in state: ReplicatedState) {
         let naming = state.givenSettings.applying(change).joined.naming
         guard naming != state.settings.naming else { return }
@@ -35,7 +35,7 @@ package struct PartialLosses: Sendable {
 
     /// Adds one network of a dual-stack pair to `leftBehind` if the other one's address is lost.
     ///
-    /// - `claims`: those of the guest after the change.
+    /// - Parameter claims: those of the guest after the change.
     private mutating func recordChange(
         _ pair: DualStack, losing lost: [IPAddress], under naming: NamingPolicy,
         claims: [Publication.Claim]

@@ -18,7 +18,7 @@ struct StatedNetworks: Sendable {
 
     /// Indexes the networks and mappings of the settings.
     ///
-    /// - `settings`: those in force, which follow from the `given` ones.
+    /// - Parameter settings: those in force, which follow from the `given` ones.
     init(_ settings: ClusterSettings, given: ClusterSettings) {
         let filed = Set(given.networks.map(\.name))
         let added = Dictionary(grouping: given.addedNetworks, by: \.name)

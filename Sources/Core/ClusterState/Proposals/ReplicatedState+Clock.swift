@@ -60,9 +60,9 @@ extension ReplicatedState {
     /// behind; 0 if the difference is small or not known. Of two voters that differ, both are
     /// reported.
     ///
-    /// - `node`: the member whose clock says `seconds`; `nil` for a node that is no member.
-    /// - `isCurrent`: the node has heard a majority for a while, so that the reported times are
-    ///   recent.
+    /// - Parameter node: the member whose clock says `seconds`; `nil` for a node that is no member.
+    /// - Parameter isCurrent: the node has heard a majority for a while, so that the reported times
+    ///   are recent.
     package func clockOffset(
         of node: NodeID?, atSeconds seconds: UInt64, isCurrent: Bool
     ) -> Int64 {

@@ -63,7 +63,7 @@ package struct Submissions: Sendable {
 
     /// Creates an empty queue for one run of a node's agent.
     ///
-    /// - `incarnation`: higher than after any earlier start of the node's agent.
+    /// - Parameter incarnation: higher than after any earlier start of the node's agent.
     package init(node: NodeID, incarnation: UInt64, settings: Settings = Settings()) {
         precondition(
             (1...Int(ProposalLedger.windowSize)).contains(settings.limit),
@@ -78,8 +78,8 @@ package struct Submissions: Sendable {
 
     /// Queues commands as one proposal. Returns `nil` if too many are in flight already.
     ///
-    /// - `ticket`: comes back with the resolution.
-    /// - `isOrdered`: these commands wait for all ordered ones before them.
+    /// - Parameter ticket: comes back with the resolution.
+    /// - Parameter isOrdered: these commands wait for all ordered ones before them.
     package mutating func submit(
         _ commands: EncodedCommands, ticket: UInt64, isOrdered: Bool = false, nowTicks: UInt64
     ) -> [Action]? {

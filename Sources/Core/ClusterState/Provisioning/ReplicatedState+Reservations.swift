@@ -28,7 +28,7 @@ extension ReplicatedState {
 
     /// The ended reservation that this one makes again, if it is still in time.
     ///
-    /// - `seconds`: the time now, if that is later than the state's.
+    /// - Parameter seconds: the time now, if that is later than the state's.
     package func endedReservation(
         renewedBy wanted: Reservation, atSeconds seconds: UInt64 = 0
     ) -> EndedReservation? {
@@ -48,7 +48,8 @@ extension ReplicatedState {
     /// Reserves an address for a host. As long as it is reserved, a claim of that host holds it, so
     /// that nobody else can get it.
     ///
-    /// - `acceptsOffer`: a claim on the address that was not confirmed counts as the host's.
+    /// - Parameter acceptsOffer: a claim on the address that was not confirmed counts as the
+    ///   host's.
     mutating func reserve(_ wanted: Reservation, acceptsOffer: Bool) -> Outcome {
         guard rules.provisionsHosts else { return .refused(.levelUnsupported(.level(Level.v010))) }
         let request = ClaimRequest(

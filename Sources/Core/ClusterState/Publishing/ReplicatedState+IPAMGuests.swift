@@ -24,7 +24,7 @@ extension ReplicatedState {
     /// A guest as an IPAM server should show it; `nil` if it should not: templates, and guests that
     /// the notes or the settings leave out. A destroyed one is shown until the grace time is over.
     ///
-    /// - `holders`: of addresses that many guests have, so that each is looked up once.
+    /// - Parameter holders: of addresses that many guests have, so that each is looked up once.
     package func ipamGuest(
         _ id: GuestID, knowing holders: [ScopedAddress: AddressUse?] = [:]
     ) -> IPAMGuest? {

@@ -39,7 +39,7 @@ extension ReplicatedState {
     /// lies in one or around one, or is a reverse zone for addresses that the provider has in place
     /// of ours.
     ///
-    /// - `zone`: the provider's name for it.
+    /// - Parameter zone: the provider's name for it.
     package func concernsOurZones(_ zone: String, at provider: String) -> Bool {
         guard let name = DomainName(zone) else { return false }
         if let view = settings.providers[provider]?.view, !view.zones.isEmpty,
@@ -53,7 +53,7 @@ extension ReplicatedState {
 
     /// Whether a person has approved writing to a zone of a provider, or the settings do.
     ///
-    /// - `zone`: the provider's name for it.
+    /// - Parameter zone: the provider's name for it.
     package func isApproved(provider: String, zone: String) -> Bool {
         guard let ledger = providers[provider] else { return false }
         let isAutomatic = settings.providers[provider]?.isAutomaticallyApproved ?? false
@@ -81,7 +81,7 @@ extension ReplicatedState {
 
     /// Marks the record sets that differ after a rebuild of the zones as pending for providers.
     ///
-    /// - `before`: the zones before that.
+    /// - Parameter before: the zones before that.
     mutating func markPending(_ changes: [ZoneChange], since before: [DomainName: Zone]) {
         enrolProviders()
         for change in changes {

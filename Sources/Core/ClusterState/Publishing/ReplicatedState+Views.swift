@@ -99,7 +99,7 @@ extension ReplicatedState {
     /// Changes what a guest claims. Its names are pending for providers that choose guests even if
     /// our own zones stay the same, because the brake holds the change or only a tag is new.
     ///
-    /// - `isMoved`: its tags or its pool have changed.
+    /// - Parameter isMoved: its tags or its pool have changed.
     mutating func setClaims(_ claims: [StampedClaim], of id: GuestID, isMoved: Bool = true) {
         let choosers = settings.providers.filter { $0.value.view?.filter.isEmpty == false }.keys
         let former = choosers.isEmpty ? [] : zones.keys(claimedBy: id)

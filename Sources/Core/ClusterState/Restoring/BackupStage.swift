@@ -28,7 +28,7 @@ extension ReplicatedState {
     /// The commands that make another cluster continue from this state. Nothing changes there
     /// before the last one.
     ///
-    /// - `number`: identifies this restore.
+    /// - Parameter number: identifies this restore.
     package func restoringCommands(as number: UInt64) -> [Command.Body] {
         var writer = snapshotChunks()
         var commands: [Command.Body] = []

@@ -18,8 +18,8 @@ extension ReplicatedState {
     /// Prepares a backup's state for `restoringCommands`, by giving it the new cluster's id and
     /// re-encrypted keys. The state is of no use for anything else afterwards.
     ///
-    /// - `keys`: the keys of the signed zones, sealed with the new cluster's secret.
-    /// - `updateSecrets`: the same of the keys for dynamic updates, by name.
+    /// - Parameter keys: the keys of the signed zones, sealed with the new cluster's secret.
+    /// - Parameter updateSecrets: the same of the keys for dynamic updates, by name.
     package mutating func handOver(
         to successor: ClusterID, keys: [DomainName: [ZoneKey]],
         updateSecrets: [String: [UInt8]] = [:]

@@ -67,7 +67,7 @@ extension ReplicatedState {
     /// Puts new settings in force or, with `mayWait`, holds them for approval if they would remove
     /// published names.
     ///
-    /// - `new`: as `givenSettings`.
+    /// - Parameter new: as `givenSettings`.
     mutating func replaceSettings(
         by new: ClusterSettings, mayWait: Bool = true, as change: SettingsChange = .unreviewed,
         undoing revision: Revision? = nil
@@ -136,7 +136,7 @@ extension ReplicatedState {
 
     /// Derives every zone again.
     ///
-    /// - `sightings`: see `ZoneSet.configure`.
+    /// - Parameter sightings: see `ZoneSet.configure`.
     mutating func rederive(believing sightings: Set<RecordSetKey>? = nil) -> [ZoneChange] {
         rederive(resolvedSettings, believing: sightings)
     }

@@ -173,7 +173,7 @@ extension ReplicatedState {
 extension Array {
     /// Slices of at most `size` elements. The default is what one record of a snapshot holds.
     ///
-    /// - `evenIfEmpty`: an empty list gives one empty slice, instead of none.
+    /// - Parameter evenIfEmpty: an empty list gives one empty slice, instead of none.
     func batches(of size: Int = 1_000, evenIfEmpty: Bool = false) -> [ArraySlice<Element>] {
         guard !isEmpty else { return evenIfEmpty ? [[]] : [] }
         return stride(from: 0, to: count, by: size).map { self[$0...].prefix(size) }

@@ -17,7 +17,7 @@ extension ReplicatedState {
 
     /// What undoing a zone's last import, addition or removal would do; `nil` if there is none.
     ///
-    /// - `takesNames`: guests that have the names by now lose them.
+    /// - Parameter takesNames: guests that have the names by now lose them.
     package func reversal(of apex: DomainName, takesNames: Bool) -> ZoneReversalPlan? {
         staticIndex.zoneChanges[apex].map { record in
             reversal(
@@ -185,7 +185,7 @@ extension ReplicatedState {
 extension ReplicatedState {
     /// Records what is about to change in a zone, so that it can be undone.
     ///
-    /// - `zone`: the static zone after the change; `nil` for none.
+    /// - Parameter zone: the static zone after the change; `nil` for none.
     mutating func remember(
         _ changes: ZoneAudit.Changes, in apex: DomainName, leaving zone: StaticZone?,
         followed: [EditStep], leases: [EditStep] = []

@@ -36,7 +36,8 @@ extension ReplicatedState {
 
     /// The guests that would lose a name if these sets changed, sorted.
     ///
-    /// - `zone`: the zone that all sets are given in; `nil` for the zone that each name belongs to.
+    /// - Parameter zone: the zone that all sets are given in; `nil` for the zone that each name
+    ///   belongs to.
     package func displaced(
         by changes: ZoneAudit.Changes, in zone: DomainName? = nil
     ) -> [GuestID] {
@@ -63,7 +64,7 @@ extension ReplicatedState {
 
     /// The record sets that an import changes.
     ///
-    /// - `sets`: all static sets that the zone is to have.
+    /// - Parameter sets: all static sets that the zone is to have.
     package func difference(of sets: [RecordSet], in apex: DomainName) -> ZoneAudit.Changes {
         var changes: ZoneAudit.Changes = [:]
         let isNew = zones.zones[apex] == nil

@@ -47,7 +47,7 @@ extension ReplicatedState {
 
     /// Lets claims and amendments follow their network into another routing domain.
     ///
-    /// - `former`: the declared networks and the subnets of SDN before a change.
+    /// - Parameter former: the declared networks and the subnets of SDN before a change.
     mutating func moveClaims(since former: [Network]) {
         let present = settings.networks + sdn.networks
         guard rules.knowsSDN, present != former else { return }

@@ -69,7 +69,7 @@ package struct UpdateKey: Hashable, Sendable {
 
     /// Whether it may change a set in a zone.
     ///
-    /// - `type`: `nil` for all its own sets at the name.
+    /// - Parameter type: `nil` for all its own sets at the name.
     package func mayWrite(_ type: RecordType?, at name: DomainName, in apex: DomainName) -> Bool {
         if let type, !types.contains(type) { return false }
         if type == .txt, isForChallenges, !name.isOfChallenge { return false }

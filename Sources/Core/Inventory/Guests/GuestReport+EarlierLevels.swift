@@ -119,7 +119,8 @@ extension GuestInterface {
     /// The configured addresses that `before` did not have; with `isBlind`, all that were not
     /// observed on it. The guest has them from its next start on, or already has them unseen.
     ///
-    /// - `isBlind`: the guest agent is switched off, so that nothing can contradict them any more.
+    /// - Parameter isBlind: the guest agent is switched off, so that nothing can contradict them
+    ///   any more.
     fileprivate func newlyConfigured(since before: GuestInterface?, isBlind: Bool) -> [IPAddress] {
         let known = (before?.addresses ?? []).filter { !isBlind || $0.origin.isObserved }
         return addresses.filter(\.origin.isConfigured).map(\.address.address).filter { address in

@@ -1,7 +1,7 @@
 extension Naming {
     /// Claims the aliases that the operator has set, and those in the notes.
     ///
-    /// - `target`: the guest's first name; `nil` if it has none.
+    /// - Parameter target: the guest's first name; `nil` if it has none.
     mutating func claimAliases(of target: DomainName?) {
         let requests =
             guest.overrides.aliases.map { ($0, true) } + guest.settings.aliases.map { ($0, false) }

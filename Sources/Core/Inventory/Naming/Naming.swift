@@ -30,8 +30,10 @@ package struct Naming {
 
     /// The names and addresses that a guest claims, and the reasons for those that are withheld.
     ///
-    /// - `nowSeconds`, `firstSeen`, `hasMoved`: see `AddressSelection`.
-    /// - `isHostNameTaken`: somebody else has the name that the guest reports or asks for.
+    /// - Parameter nowSeconds: see `AddressSelection`.
+    /// - Parameter firstSeen: see `AddressSelection`.
+    /// - Parameter hasMoved: see `AddressSelection`.
+    /// - Parameter isHostNameTaken: somebody else has the name that the guest reports or asks for.
     package static func publication(
         of guest: Guest, under policy: NamingPolicy, by rules: DerivationRules = .latest,
         nowSeconds: UInt64,
@@ -71,7 +73,7 @@ package struct Naming {
 
     /// Adds a claim to the publication, unless it is already there.
     ///
-    /// - `isAssigned`: the operator has set the name.
+    /// - Parameter isAssigned: the operator has set the name.
     mutating func claim(_ claim: Publication.Claim, isAssigned: Bool = false) {
         if isAssigned { publication.assignedNames.insert(claim.name) }
         if claimed.insert(claim).inserted { publication.claims.append(claim) }

@@ -16,9 +16,10 @@ package struct AddressSelection {
 
     /// Creates the selection for one guest.
     ///
-    /// - `nowSeconds`: the time of the command being applied, in seconds since 1970.
-    /// - `firstSeen`: returns when the guest got an address, in seconds since 1970.
-    /// - `hasMoved`: returns whether an address came from another guest that is still running.
+    /// - Parameter nowSeconds: the time of the command being applied, in seconds since 1970.
+    /// - Parameter firstSeen: returns when the guest got an address, in seconds since 1970.
+    /// - Parameter hasMoved: returns whether an address came from another guest that is still
+    ///   running.
     package init(
         of guest: Guest, under policy: NamingPolicy, by rules: DerivationRules,
         nowSeconds: UInt64,
@@ -148,7 +149,7 @@ package struct AddressSelection {
 
     /// Decides whether one address is accepted, floating or withheld.
     ///
-    /// - `families`: the families in which the NIC has a prefix shorter than /32 or /128.
+    /// - Parameter families: the families in which the NIC has a prefix shorter than /32 or /128.
     private func outcome(
         of candidate: GuestAddress, on interface: GuestInterface, rejection: Withholding?,
         besidePrefixes families: Set<AddressFamily>,

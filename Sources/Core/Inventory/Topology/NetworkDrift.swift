@@ -28,7 +28,7 @@ extension NetworkDrift: CustomStringConvertible {
 extension Guest {
     /// Where the guest's host differs from the configuration, by the interface's key.
     ///
-    /// - `links`: those of its host; `nil` if they are not known.
+    /// - Parameter links: those of its host; `nil` if they are not known.
     package func networkDrift(on links: HostLinks?) -> [(interface: String, drift: NetworkDrift)] {
         guard !isTemplate else { return [] }
         return interfaces.compactMap { interface in

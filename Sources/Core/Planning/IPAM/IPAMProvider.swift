@@ -14,7 +14,7 @@ package protocol IPAMProvider: Sendable {
 
     /// Carries out steps of a plan, in portions.
     ///
-    /// - `mayWrite`: asked before each portion; what it throws ends the work.
+    /// - Parameter mayWrite: asked before each portion; what it throws ends the work.
     func write(
         _ steps: [IPAMPlan<Work>.Step],
         mayWrite: @escaping @Sendable () async throws(ProviderError) -> Void

@@ -71,7 +71,7 @@ package struct MailPolicy: Sendable {
 
     /// Decides which new and ended problems to mail, as of the last call to `observe`.
     ///
-    /// - `isChecked`: whether this host would find the problem now. If not, it cannot end.
+    /// - Parameter isChecked: whether this host would find the problem now. If not, it cannot end.
     package func action(
         after ledger: MailLedger, isMuted: (ProblemKey) -> Bool, isChecked: (ProblemKey) -> Bool
     ) -> Action {

@@ -27,7 +27,7 @@ package struct Phrase: Hashable, Sendable {
 
     /// The phrase as a sentence. After a command there is no full stop, so that it can be pasted.
     ///
-    /// - `label`: what to call the guest with a VMID; `nil` if it is unknown.
+    /// - Parameter label: what to call the guest with a VMID; `nil` if it is unknown.
     package func sentence(label: (UInt32) -> String? = { _ in nil }) -> Phrase {
         var parts = parts.map { part -> Part in
             switch part {

@@ -38,7 +38,7 @@ extension RecordType {
     /// Reads the data of one record as zone files have them into wire form with names in lower
     /// case; `nil` if the type's own form is not known here.
     ///
-    /// - `origin`: the domain of names without a dot at their end.
+    /// - Parameter origin: the domain of names without a dot at their end.
     ///
     /// Throws what is wrong, with an example of correct data.
     package func data(

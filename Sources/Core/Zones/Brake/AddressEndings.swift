@@ -12,8 +12,8 @@ extension ZoneSet {
     /// Exempts from the brake the records that a guest loses or regains because an address ended or
     /// came back. Call it before `setClaims`, with the addresses as they are published.
     ///
-    /// - `ended`: the addresses that have ended, or had ended until now.
-    /// - `kept`: those that the guest has. Their names may depend on an ended one.
+    /// - Parameter ended: the addresses that have ended, or had ended until now.
+    /// - Parameter kept: those that the guest has. Their names may depend on an ended one.
     package mutating func recordEndings(
         _ ended: Set<IPAddress>, keeping kept: Set<IPAddress>, in claims: [StampedClaim],
         of guest: GuestID

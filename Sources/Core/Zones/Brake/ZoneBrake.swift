@@ -92,7 +92,8 @@ package struct ZoneBrake: Hashable, Sendable {
 
     /// Restores a brake from a snapshot.
     ///
-    /// - `held`: the published sets; `ZoneSet.restore` finds out what is wanted in their place.
+    /// - Parameter held: the published sets; `ZoneSet.restore` finds out what is wanted in their
+    ///   place.
     package init(
         window: Brake.Window, held: [HeldSet], reason: Brake.Reason?, sinceSeconds: UInt64,
         passed: PassedGuests = PassedGuests(), recoveryEndSeconds: UInt64? = nil

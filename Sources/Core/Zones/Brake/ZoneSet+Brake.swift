@@ -69,8 +69,9 @@ extension ZoneSet {
 
     /// Passes one zone's pending changes through the brake, which holds them if they are too many.
     ///
-    /// - `touched`: every set that may have changed since the last time.
-    /// - `isOperators`: the operator caused the changes, which the brake lets through uncounted.
+    /// - Parameter touched: every set that may have changed since the last time.
+    /// - Parameter isOperators: the operator caused the changes, which the brake lets through
+    ///   uncounted.
     ///
     /// Returns the changes to make.
     mutating func settle(
@@ -113,7 +114,7 @@ extension ZoneSet {
 
     /// Returns `true` if the zone's held changes must stay held. Otherwise counts them as passed.
     ///
-    /// - `count`: how many guests' sets the zone would have if nothing were held.
+    /// - Parameter count: how many guests' sets the zone would have if nothing were held.
     private func judge(
         _ brake: inout ZoneBrake, of apex: DomainName, resultingIn count: Int,
         atSeconds seconds: UInt64
@@ -220,8 +221,8 @@ extension ZoneSet {
     /// The brake ignores what the operator does: a zone that left the settings, other TTLs, and a
     /// name that now belongs to a host, a name server, a zone or a static record.
     ///
-    /// - `isFirstCheck`: the rules are new, so that what is held is judged as if for the first
-    ///   time.
+    /// - Parameter isFirstCheck: the rules are new, so that what is held is judged as if for the
+    ///   first time.
     mutating func hold(
         since before: [DomainName: Zone], fixedNames: Set<DomainName>, isOperators: Bool,
         isFirstCheck: Bool, atSeconds seconds: UInt64

@@ -94,7 +94,7 @@ extension ZoneSet {
     /// Whether an A or AAAA change is explained by observation: the guest is seen using a new
     /// address, or gave up one after it was seen with a later one.
     ///
-    /// - `seen`: addresses that are wanted and that a running guest has under the name.
+    /// - Parameter seen: addresses that are wanted and that a running guest has under the name.
     private func isAddressSighting(_ set: HeldSet, seen: Set<[UInt8]>) -> Bool {
         guard let wanted = set.wanted else { return false }
         let gained = seen.subtracting(set.current?.data ?? [])
@@ -107,7 +107,7 @@ extension ZoneSet {
     /// The PTR record of an address changes because another guest is seen to have the address, or
     /// because the guest that it names has a later one.
     ///
-    /// - `seen`: names that are wanted and whose guest is seen to have the address.
+    /// - Parameter seen: names that are wanted and whose guest is seen to have the address.
     private func isPointerSighting(_ set: HeldSet, seen: Set<[UInt8]>) -> Bool {
         guard let address = address(ofPointer: set.key.owner) else { return false }
         if guestChanges.fresh.contains(address), !seen.isSubset(of: set.current?.data ?? []) {

@@ -106,7 +106,8 @@ extension NameClaimant {
     /// Destroyed guests, and aliases without a target, count only if nobody else claims the name. A
     /// modest claim does not count against an earlier one, nor does that of an isolated copy.
     ///
-    /// - `holdingTargets`: selects the guests that have the names that their aliases point at.
+    /// - Parameter holdingTargets: selects the guests that have the names that their aliases point
+    ///   at.
     static func holder(
         among rivals: [NameClaimant], holdingTargets: ([NameClaimant]) -> [NameClaimant]
     ) -> NameClaimant? {

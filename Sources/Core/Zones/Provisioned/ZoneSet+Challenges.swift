@@ -21,7 +21,7 @@ extension ZoneSet {
     /// Whether a dynamic update's TXT set is merged with other owners' TXT records at its name.
     /// That is allowed for ACME challenges, up to `sharedLimitOctets`.
     ///
-    /// - `earlier`: the published sets of keys at that name.
+    /// - Parameter earlier: the published sets of keys at that name.
     func joins(_ set: KeyedSet, _ earlier: [KeyedSet]) -> Bool {
         let key = set.records.key
         guard rules.sharesChallenges, key.type == .txt else { return false }

@@ -6,8 +6,8 @@ package import Records
 extension ZoneSet {
     /// Adds or replaces a provisioned set; `nil` removes it. Takes effect at `commit`.
     ///
-    /// - `isRequested`: Foreman asked for it, and the brake lets it through as if the operator had;
-    ///   else it follows from a guest that was seen.
+    /// - Parameter isRequested: Foreman asked for it, and the brake lets it through as if the
+    ///   operator had; else it follows from a guest that was seen.
     package mutating func setProvisioned(
         _ records: [[UInt8]]?, at key: RecordSetKey, isRequested: Bool
     ) {

@@ -171,7 +171,7 @@ extension ZoneSet {
 
     /// Updates which sets still need signing after a zone was rebuilt.
     ///
-    /// - `former`: what it was before.
+    /// - Parameter former: what it was before.
     mutating func review(_ apex: DomainName, since former: Zone?) {
         guard signed[apex] != nil, let zone = zones[apex] else { return }
         review(zone.keys(differentFrom: former), in: apex)

@@ -50,7 +50,7 @@ package struct StaticZone: Hashable, Sendable {
 
     /// The SOA, except its serial.
     ///
-    /// - `usual`: what the zone would have from the settings.
+    /// - Parameter usual: what the zone would have from the settings.
     func authority(usual: Zone.Authority) -> Zone.Authority {
         var authority = usual
         if let primary { authority.primary = primary }

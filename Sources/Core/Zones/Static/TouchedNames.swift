@@ -31,7 +31,7 @@ struct TouchedNames: Sendable {
 
     /// Notes that a static or provisioned set changes.
     ///
-    /// - `types`: those of everything at the name that is no guest's.
+    /// - Parameter types: those of everything at the name that is no guest's.
     mutating func recordTouched(
         _ key: RecordSetKey, wasOwn: Bool, types: @autoclosure () -> Set<RecordType>
     ) {

@@ -102,8 +102,8 @@ package struct ZoneAudit: Sendable {
 extension ZoneAudit {
     /// The errors in one record set, regardless of the other sets at its name.
     ///
-    /// - `holder`: the zone that the set is changed in.
-    /// - `home`: the innermost zone that holds the name.
+    /// - Parameter holder: the zone that the set is changed in.
+    /// - Parameter home: the innermost zone that holds the name.
     private func objections(
         to set: RecordSet, in holder: DomainName?, _ home: DomainName?
     ) -> [RecordFinding.Kind] {
@@ -336,7 +336,7 @@ extension ZoneAudit {
 
     /// The zone that a set is changed in.
     ///
-    /// - `home`: the innermost zone that holds its name.
+    /// - Parameter home: the innermost zone that holds its name.
     private func holder(of key: RecordSetKey, _ home: DomainName?) -> DomainName? {
         guard zones.rules.separatesZones, let home else { return home }
         if let zone = scope.zone { return home.isAtOrBelow(zone) ? zone : home }

@@ -16,7 +16,8 @@ package struct ARPRequest: Hashable, Sendable {
     /// Encodes the Ethernet frame. Guests get unicast, since one that bridges would forward a
     /// broadcast.
     ///
-    /// - `port`: the bridge port's own MAC address. The bridge does not forward replies sent to it.
+    /// - Parameter port: the bridge port's own MAC address. The bridge does not forward replies
+    ///   sent to it.
     package func frame(from port: MACAddress, to guest: MACAddress) -> [UInt8] {
         var frame = guest.octets + port.octets
         if let tag { frame += [0x81, 0, UInt8(tag.number >> 8), UInt8(tag.number & 0xFF)] }

@@ -119,8 +119,8 @@ struct AddressTrial: Sendable {
     /// Updates whether the old address is suspected to be gone, and starts or continues an inquiry.
     /// Returns the ARP requests to send now.
     ///
-    /// - `isProbed`: whether the guest has just probed an address for conflicts. A request might
-    ///   then make it drop the address.
+    /// - Parameter isProbed: whether the guest has just probed an address for conflicts. A request
+    ///   might then make it drop the address.
     mutating func advance(
         to now: Moment, heard: [IPAddress: Hearing], isProbed: (IPAddress) -> Bool
     ) -> [ARPRequest] {
@@ -161,7 +161,7 @@ struct AddressTrial: Sendable {
     /// Evaluates a finished inquiry. Returns its outcome and the addresses that the guest no longer
     /// uses, or `nil` if no inquiry has finished.
     ///
-    /// - `sign`: the current time and frame sequence number of the port.
+    /// - Parameter sign: the current time and frame sequence number of the port.
     mutating func conclude(
         at sign: Hearing, heard: [IPAddress: Hearing]
     ) -> (question: AddressQuestion, outdated: [IPAddress])? {

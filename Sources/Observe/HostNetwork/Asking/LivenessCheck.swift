@@ -51,9 +51,9 @@ struct LivenessCheck: Sendable {
 
     /// Starts, continues or ends an inquiry, and returns the ARP requests to send now.
     ///
-    /// - `start`: the instant from which `order.delaySeconds` counts.
-    /// - `isProbed`: whether the guest has just probed the address for conflicts. A request might
-    ///   then make it drop the address.
+    /// - Parameter start: the instant from which `order.delaySeconds` counts.
+    /// - Parameter isProbed: whether the guest has just probed the address for conflicts. A request
+    ///   might then make it drop the address.
     mutating func advance(
         to now: ContinuousClock.Instant, since start: ContinuousClock.Instant, isProbed: Bool
     ) -> [ARPRequest] {

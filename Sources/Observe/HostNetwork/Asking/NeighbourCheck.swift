@@ -98,7 +98,7 @@ struct NeighbourCheck: Sendable {
 
     /// Handles timeouts and lease expiry, and returns whether to send a solicitation now.
     ///
-    /// - `start`: the instant from which `order.delaySeconds` counts.
+    /// - Parameter start: the instant from which `order.delaySeconds` counts.
     mutating func advance(
         to now: ContinuousClock.Instant, since start: ContinuousClock.Instant,
         lastActivity: ContinuousClock.Instant?

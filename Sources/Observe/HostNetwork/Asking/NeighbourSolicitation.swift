@@ -10,7 +10,8 @@ package struct NeighbourSolicitation: Hashable, Sendable {
     /// duplicate address detection and would make a guest drop a tentative address. The source
     /// link-layer address option saves the guest a multicast query for the port's MAC address.
     ///
-    /// - `port`: the bridge port's own MAC address. The bridge does not forward replies sent to it.
+    /// - Parameter port: the bridge port's own MAC address. The bridge does not forward replies
+    ///   sent to it.
     package func frame(from port: MACAddress, to guest: MACAddress) -> [UInt8] {
         let own = port.octets
         var ends: [UInt8] = [0xFE, 0x80, 0, 0, 0, 0, 0, 0, own[0] ^ 2]

@@ -24,7 +24,7 @@ final class BridgeListeners {
 
     /// Listens on the ordered bridges, and on no others. Returns whether something was heard.
     ///
-    /// - `scanner`: the sender of a scan, whose answers are reported with the scan alone.
+    /// - Parameter scanner: the sender of a scan, whose answers are reported with the scan alone.
     func turn(
         _ orders: BridgeOrders, in table: LinkTable, scanner: IPAddress?,
         at now: ContinuousClock.Instant
@@ -67,7 +67,7 @@ final class BridgeListeners {
     /// Adds a frame from a VM of this host. The bridge's socket gets only broadcasts, and only
     /// those in the host's own VLANs.
     ///
-    /// - `tag`: the one that the VM has put on the frame.
+    /// - Parameter tag: the one that the VM has put on the frame.
     func add(
         _ frame: ARPFrame, tag: VLANID?, from nic: BridgeSighting.NIC, attached port: Attachment
     ) {

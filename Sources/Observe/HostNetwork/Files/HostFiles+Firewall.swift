@@ -4,7 +4,7 @@ extension HostFiles {
     /// Whether Proxmox's firewall drops the frames that a NIC sends from other MAC addresses: it is
     /// on for the cluster, the guest and the NIC, and `macfilter` is not switched off.
     ///
-    /// - `nic`: the NIC's line in the guest's configuration.
+    /// - Parameter nic: the NIC's line in the guest's configuration.
     func filtersMACs(of vmid: UInt32, nic: String) -> Bool {
         let isOn = { (value: String?) in ![nil, "0", "no", "off", "false"].contains(value) }
         guard isOn(PropertyString(nic)["firewall"]), isOn(firewallOptions("cluster")["enable"])

@@ -9,7 +9,7 @@ struct SDNFiles: Hashable {
     private(set) var entries: [SDNEntry.Key: SDNEntry]?
 
     /// Parses the SDN files: `networks` is `sdn/.running-config`.
-    /// - `addresses`: the IPAM's list.
+    /// - Parameter addresses: the IPAM's list.
     mutating func read(networks: [UInt8], addresses: [UInt8]) {
         layout = JSONText(networks).flatMap(Self.layout) ?? layout
         entries = JSONText(addresses).flatMap(Self.entries) ?? entries

@@ -59,7 +59,7 @@ struct GuestFiles {
     /// Reads what has changed. If nothing has and the cluster has a quorum, it reads only
     /// `.version`.
     ///
-    /// - `withOthers`: follow the guests of other hosts too.
+    /// - Parameter withOthers: follow the guests of other hosts too.
     mutating func poll(
         at files: HostFiles, withOthers: Bool = false, now: ContinuousClock.Instant = .now
     ) -> Changes {

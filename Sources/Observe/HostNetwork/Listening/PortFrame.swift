@@ -24,9 +24,9 @@ package enum PortFrame: Hashable, Sendable {
     case dhcpv6(DHCPv6Message)
     /// DHCPREQUEST (RFC 2131 section 4.3.2).
     ///
-    /// - `isRenewal`: the guest has the address already.
-    /// - `isFirmware`: it comes from PXE or HTTP boot firmware. The operating system may later get
-    ///   a different address.
+    /// - Parameter isRenewal: the guest has the address already.
+    /// - Parameter isFirmware: it comes from PXE or HTTP boot firmware. The operating system may
+    ///   later get a different address.
     case leaseRequest(IPAddress, transaction: UInt32, isRenewal: Bool, isFirmware: Bool)
     /// DHCPACK to the guest. `seconds` is the lease time; `nil` if that is missing or infinite.
     case leaseGrant(IPAddress, transaction: UInt32, prefixLength: Int?, seconds: UInt32? = nil)

@@ -44,8 +44,8 @@ struct PortIPv6: Sendable {
     /// Advances the checks, and removes silent and expired addresses from `list`. Returns the ARP
     /// requests to send.
     ///
-    /// - `ipv4`: a published IPv4 address that the guest may be asked for.
-    /// - `isProbing`: the guest has just sent an ARP probe, which shows that it is up.
+    /// - Parameter ipv4: a published IPv4 address that the guest may be asked for.
+    /// - Parameter isProbing: the guest has just sent an ARP probe, which shows that it is up.
     mutating func advance(
         to now: ContinuousClock.Instant, beside ipv4: AddressCheck?, isProbing: Bool,
         list: inout HeardList
@@ -102,7 +102,7 @@ struct PortIPv6: Sendable {
     /// Lets the checks run again if a frame shows that the guest is up or its addresses are
     /// changing.
     ///
-    /// - `isNew`: returns true for an address that was not heard on this port before.
+    /// - Parameter isNew: returns true for an address that was not heard on this port before.
     mutating func react(
         to frame: PortFrame, isBroadcast: Bool, at now: ContinuousClock.Instant,
         isNew: (IPAddress) -> Bool

@@ -61,7 +61,7 @@ final class PortListeners {
 
     /// Listens on these ports of a guest, and on no others. Returns whether `heard` changed.
     ///
-    /// - `attachments`: each port's bridge and VLAN, keyed by NIC.
+    /// - Parameter attachments: each port's bridge and VLAN, keyed by NIC.
     func listen(
         on taps: [Tap], attached attachments: [String: Attachment], of vmid: UInt32,
         at now: ContinuousClock.Instant

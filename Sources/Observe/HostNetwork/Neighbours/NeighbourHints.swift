@@ -23,10 +23,10 @@ struct NeighbourHints {
 
     /// Updates the addresses from the neighbour table. Returns the guests whose addresses changed.
     ///
-    /// - `networks`: of the host's own addresses, by link.
-    /// - `nics`: by MAC address, those that only one interface has.
-    /// - `isBehind`: whether the bridge last saw the MAC address at that interface, since any
-    ///   device can claim to have it.
+    /// - Parameter networks: of the host's own addresses, by link.
+    /// - Parameter nics: by MAC address, those that only one interface has.
+    /// - Parameter isBehind: whether the bridge last saw the MAC address at that interface, since
+    ///   any device can claim to have it.
     mutating func update(
         _ neighbours: [Neighbour], networks: [Int32: [CIDR]], nics: [MACAddress: NIC],
         isBehind: (NIC, MACAddress) -> Bool

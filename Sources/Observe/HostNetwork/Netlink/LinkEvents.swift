@@ -20,7 +20,7 @@ struct LinkChanges: Hashable {
 
     /// Adds the changes in a datagram.
     ///
-    /// - `namespace`: that of the event; `nil` for our own.
+    /// - Parameter namespace: that of the event; `nil` for our own.
     mutating func parse(_ datagram: ArraySlice<UInt8>, from namespace: Int32?) {
         for message in NetlinkMessage.all(in: datagram) {
             switch (message.type, namespace) {

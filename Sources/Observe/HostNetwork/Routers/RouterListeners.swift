@@ -33,7 +33,7 @@ final class RouterListeners {
 
     /// Opens or closes the sockets, and reads them. Returns whether something was heard.
     ///
-    /// - `vms`: those whose ports may be listened on.
+    /// - Parameter vms: those whose ports may be listened on.
     func turn(isWanted: Bool, on host: HostModel, vms: Set<UInt32>, at now: ContinuousClock.Instant)
         -> Bool
     {
@@ -76,7 +76,7 @@ extension HostModel {
     /// receives none (in its other VLANs, and where the host is the router). A link gets two ports,
     /// since one may be the router's own.
     ///
-    /// - `mayListen`: whether the port of a VM may be used.
+    /// - Parameter mayListen: whether the port of a VM may be used.
     func routerPlaces(mayListen: (UInt32) -> Bool = { _ in true }) -> [RouterListeners.Place] {
         var places = links.filter(\.isBridge).compactMap { table[$0.name] }.map {
             RouterListeners.Place(link: .init(bridge: $0.name), index: $0.index, isPort: false)

@@ -73,7 +73,7 @@ final class FrameServer {
     /// Waits until a client can be served, another descriptor has something to read, or the instant
     /// has come, but no longer than a minute.
     ///
-    /// - `others`: descriptors; negative ones are ignored.
+    /// - Parameter others: descriptors; negative ones are ignored.
     ///
     /// Returns those of `others` that have something to read.
     func wait(until instant: ContinuousClock.Instant, orFor others: [Int32]) -> Set<Int32> {
@@ -113,9 +113,10 @@ final class FrameServer {
 
     /// Writes as much as the clients take.
     ///
-    /// - `guests`: the VMIDs of this host's guests, for new clients.
-    /// - `others`: those of other hosts, for clients that asked; `nil` before they were read.
-    /// - `frame`: makes a topic's frame; `nil` if there is nothing to send any more.
+    /// - Parameter guests: the VMIDs of this host's guests, for new clients.
+    /// - Parameter others: those of other hosts, for clients that asked; `nil` before they were
+    ///   read.
+    /// - Parameter frame: makes a topic's frame; `nil` if there is nothing to send any more.
     func serve(
         guests: () -> [UInt32], others: () -> [UInt32]?, _ frame: (Topic) -> HostFrame?
     ) {

@@ -81,8 +81,8 @@ package final class ObserverConnection: Sendable {
     }
 
     /// Starts the thread that connects to the observer's socket at `path`.
-    /// - `requests`: what is asked for besides this host and its guests.
-    /// - `consume`: called on the thread, with one event after the other.
+    /// - Parameter requests: what is asked for besides this host and its guests.
+    /// - Parameter consume: called on the thread, with one event after the other.
     package init(
         path: String, requests: [HostRequest] = [], _ consume: @escaping @Sendable (Event) -> Void
     ) throws(HostNetworkError) {

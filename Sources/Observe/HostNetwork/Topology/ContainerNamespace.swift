@@ -79,7 +79,7 @@ struct LinkAddress: Hashable {
     /// Reads the body of an RTM_NEWADDR; `nil` for what cannot be used, and for an address of any
     /// other namespace.
     ///
-    /// - `namespace`: its number, `nil` for our own.
+    /// - Parameter namespace: its number, `nil` for our own.
     init?(_ body: ArraySlice<UInt8>, namespace: Int32?) {
         guard let prefix = body.u8(at: 1), let shortFlags = body.u8(at: 2),
             let link = body.i32(at: 4)

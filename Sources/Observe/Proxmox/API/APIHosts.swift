@@ -14,7 +14,7 @@ struct APIHosts {
 
     /// The error if no URL was reached: the same text for the same failures in any order.
     ///
-    /// - `errors`: the last error of each URL that was tried, by its index.
+    /// - Parameter errors: the last error of each URL that was tried, by its index.
     func unreachable(_ errors: [Int: HTTPError]) -> ProxmoxError {
         guard !errors.isEmpty else { return .unreachable(reason: "not asked") }
         let failures = errors.sorted { $0.key < $1.key }

@@ -44,7 +44,7 @@ struct SDNSubnets {
 
     /// Builds the report of SDN vnets, subnets and IPAM entries from the API's answers.
     ///
-    /// - `seesAll`: the token may see every zone and vnet. Proxmox leaves out the others.
+    /// - Parameter seesAll: the token may see every zone and vnet. Proxmox leaves out the others.
     func report(_ sdn: SDN, seesAll: Bool) -> SDNReport {
         guard sdn.hasVNets, sdn.publishing != nil else { return SDNReport() }
         var vnets: [String: SDNLayout.VNet] = [:]

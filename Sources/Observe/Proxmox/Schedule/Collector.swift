@@ -258,7 +258,7 @@ struct Collector {
 
     /// Queues the call that a guest's state requires.
     ///
-    /// - `mayRead`: whether its configuration may be read too.
+    /// - Parameter mayRead: whether its configuration may be read too.
     mutating func ask(_ vmid: UInt32, now: ContinuousClock.Instant, mayRead: Bool = true) {
         guard let guest = guests[vmid], !health.isPaused(guest.entry.place.node, now: now) else {
             return
@@ -281,9 +281,9 @@ struct Collector {
 
     /// Returns everything that has arrived since the last call.
     ///
-    /// - `isLate`: the deadline has passed.
-    /// - `now`: if given, new guests are left out until their addresses were asked for. This is for
-    ///   callers that collect again soon.
+    /// - Parameter isLate: the deadline has passed.
+    /// - Parameter now: if given, new guests are left out until their addresses were asked for.
+    ///   This is for callers that collect again soon.
     mutating func finish(
         isLate: Bool, leavingNewcomersAt now: ContinuousClock.Instant? = nil
     ) -> Collection {

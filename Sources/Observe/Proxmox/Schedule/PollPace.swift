@@ -57,9 +57,10 @@ struct PollPace {
 
     /// The time until the next call.
     ///
-    /// - `answer`: `nil` if there was none.
-    /// - `interval`, `stretch`: their product is the pause if nothing is expected.
-    /// - `random`: 0..<1.
+    /// - Parameter answer: `nil` if there was none.
+    /// - Parameter interval: the pause if nothing is expected.
+    /// - Parameter stretch: the factor by which that pause is lengthened.
+    /// - Parameter random: 0..<1.
     mutating func pause(
         after answer: Answer?, at now: ContinuousClock.Instant, interval: Duration, stretch: Double,
         _ settings: ProxmoxSettings, random: Double

@@ -215,7 +215,7 @@ final class TrackedGuest {
 
     /// Stores the answer, and decides when to ask again.
     ///
-    /// - `stretch`: the factor for the interval.
+    /// - Parameter stretch: the factor for the interval.
     func record(
         _ new: Observation, now: ContinuousClock.Instant, settings: ProxmoxSettings,
         stretch: Double, random: Double

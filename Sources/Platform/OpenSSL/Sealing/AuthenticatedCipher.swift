@@ -13,7 +13,7 @@ package enum AuthenticatedCipher {
 
     /// Encrypts a message and appends the tag.
     ///
-    /// - `context`: not encrypted, but must be the same in `open`.
+    /// - Parameter context: not encrypted, but must be the same in `open`.
     package static func seal(
         _ octets: [UInt8], key: [UInt8], nonce: [UInt8], context: [UInt8]
     ) throws(OpenSSLError) -> [UInt8] {

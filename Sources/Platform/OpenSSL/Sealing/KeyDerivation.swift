@@ -5,9 +5,10 @@ package enum KeyDerivation {
 
     /// Derives octets that nobody can predict without the secret.
     ///
-    /// - `salt`: need not be secret; a different one gives a different result.
-    /// - `info`: the purpose; the result for one purpose reveals nothing about that for another.
-    /// - `octets`: the length of the result, 0...`maximumOctets`.
+    /// - Parameter salt: need not be secret; a different one gives a different result.
+    /// - Parameter info: the purpose; the result for one purpose reveals nothing about that for
+    ///   another.
+    /// - Parameter count: the length of the result, 0...`maximumOctets`.
     package static func hkdf(
         _ secret: [UInt8], salt: [UInt8], info: [UInt8], octets count: Int
     ) -> [UInt8] {

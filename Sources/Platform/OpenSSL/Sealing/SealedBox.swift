@@ -8,7 +8,7 @@ package enum SealedBox {
 
     /// Encrypts a message for the holder of `publicKey`.
     ///
-    /// - `context`: not encrypted, but must be the same in `open`.
+    /// - Parameter context: not encrypted, but must be the same in `open`.
     package static func seal(
         _ octets: [UInt8], for publicKey: [UInt8], context: [UInt8]
     ) throws(OpenSSLError) -> [UInt8] {

@@ -44,7 +44,8 @@ package final class TLSHandler: ChannelDuplexHandler {
     /// The handler of one connection. The time for the handshake starts when the socket is
     /// connected.
     ///
-    /// - `allowsHalfClosure`: when the peer closed its sending side, `ChannelEvent.inputClosed`
+    /// - Parameter allowsHalfClosure: when the peer closed its sending side,
+    ///   `ChannelEvent.inputClosed`
     /// goes through the pipeline and the channel stays open for answers. Otherwise the channel
     /// closes.
     package init(

@@ -79,7 +79,7 @@ struct ProviderFiles {
     /// Makes a secret the one that counts, in the usual file. Any file that the settings have named
     /// instead stays as it is: other programs may read it too.
     ///
-    /// - `text`: `nil` keeps the present secret.
+    /// - Parameter text: `nil` keeps the present secret.
     mutating func use(secret text: String?, as setting: ProviderKind.SecretSetting)
         throws(ControlError)
     {

@@ -12,7 +12,7 @@ struct ProviderRemoval {
 
     private var client: ControlClient { session.client }
 
-    /// - `deletes`: whether the records go; `nil` to ask.
+    /// - Parameter deletes: whether the records go; `nil` to ask.
     func run(deletes: Bool?) async throws {
         let before = try await session.providers()
         let files = try await filesWithout(before)

@@ -32,7 +32,7 @@ struct ProviderRequest {
 
     /// The files with all that was asked for.
     ///
-    /// - `isKeyFree`: whether the present TSIG key may go when another takes its place.
+    /// - Parameter isKeyFree: whether the present TSIG key may go when another takes its place.
     func files(_ session: ProviderSession, isKeyFree: Bool) throws -> ProviderFiles {
         let present = try ProviderFiles(of: kind.rawValue, on: session.host)
         var files = present

@@ -32,7 +32,7 @@ struct GuestNetwork: Hashable {
     /// The private networks without a domain in which the agent sees guests, on any host and also
     /// with a lease; none if no agent answers.
     ///
-    /// - `guesses`: also the /24 around an address that is in no known network.
+    /// - Parameter guesses: also the /24 around an address that is in no known network.
     static func seen(by client: ControlClient, guesses: Bool = true) async -> [GuestNetwork] {
         guard let networks = try? await client.answer(to: NetworkAPI.list()).networks,
             let guests = try? await client.answer(to: GuestAPI.list(.init())).guests

@@ -53,8 +53,8 @@ struct HostInterfaces {
     /// The candidates without global IPv6 prefixes that the provider may replace. Addresses there
     /// inherit the IPv4 name, so only a link without IPv4 needs such a prefix mapped.
     ///
-    /// - `fixed`: the host's static addresses, whose prefixes last.
-    /// - `known`: the agent's networks, which show IPv4 on links where only guests have it.
+    /// - Parameter fixed: the host's static addresses, whose prefixes last.
+    /// - Parameter known: the agent's networks, which show IPv4 on links where only guests have it.
     func lastingCandidates(fixed: Set<IPAddress>, known: [NetworkSummary]) -> [GuestNetwork] {
         var ipv4Links = Set(entries.filter(\.address.isIPv4).map(\.interface))
         for summary in known where CIDR(summary.prefix)?.network.isIPv4 == true {

@@ -11,9 +11,9 @@ struct OwnDomains {
 
     init() {}
 
-    /// - `chosen`: the networks that setup is about to give its `domain`.
-    /// - `present`: those that have a domain in the file already. For any other that is chosen, the
-    ///   file will go first.
+    /// - Parameter chosen: the networks that setup is about to give its `domain`.
+    /// - Parameter present: those that have a domain in the file already. For any other that is
+    ///   chosen, the file will go first.
     init(among known: [NetworkSummary], domain: String, chosen: [CIDR], present: [CIDR]) {
         for network in known where network.hasOwnNames && network.namesDomain != domain {
             guard let prefix = CIDR(network.prefix),

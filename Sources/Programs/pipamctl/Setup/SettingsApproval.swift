@@ -33,7 +33,7 @@ struct SettingsApproval {
 
     /// What happens to published names, to be shown before anything changes.
     ///
-    /// - `isDryRun`: also list the removals about which a real run asks later.
+    /// - Parameter isDryRun: also list the removals about which a real run asks later.
     func text(isDryRun: Bool) -> String {
         guard let forecast else { return settings.domainChange?.text ?? "" }
         if let others = forecast.otherRemovals { return others.textOfOthers }
@@ -47,7 +47,7 @@ struct SettingsApproval {
     /// Returns once the settings are in force, or if they do not reach the cluster in time; `false`
     /// if settings still wait for approval.
     ///
-    /// - `agrees`: shows a text, and asks whether to continue.
+    /// - Parameter agrees: shows a text, and asks whether to continue.
     func run(agrees: (String) throws -> Bool) async throws -> Bool {
         guard let preview = await arrival() else {
             StandardStreams.complain(

@@ -36,8 +36,8 @@ struct SettingsFile {
     /// Replaces the file. After a crash, it has either the old or the new content. Mode and owner
     /// stay. Throws if somebody changed the file since it was read.
     ///
-    /// - `isForAgent`: gives the file `mode` in any case, and the group in which only the agent is,
-    ///   or without the package the group of its folder.
+    /// - Parameter isForAgent: gives the file `mode` in any case, and the group in which only the
+    ///   agent is, or without the package the group of its folder.
     func replace(
         with octets: [UInt8], mode: mode_t = 0o644, isForAgent: Bool = false
     ) throws(ControlError) {

@@ -77,7 +77,8 @@ extension Setup {
 
     /// Tests the first name, and prints how to use the names on other machines.
     ///
-    /// - `mapsMore`: called once guests have been read; says whether it mapped more networks.
+    /// - Parameter mapsMore: called once guests have been read; says whether it mapped more
+    ///   networks.
     func conclude(
         _ answers: SetupQuestions.Answers, _ own: OwnDomains, _ client: ControlClient,
         mapsMore: () async throws -> Bool

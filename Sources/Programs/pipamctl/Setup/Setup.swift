@@ -285,8 +285,8 @@ struct Setup: AsyncParsableCommand {
 
     /// Asks the remaining questions and builds the plan, without changing anything.
     ///
-    /// - `seen`: the networks in which the agent sees guests.
-    /// - `known`: all networks that the agent knows.
+    /// - Parameter seen: the networks in which the agent sees guests.
+    /// - Parameter known: all networks that the agent knows.
     private func prepare(
         _ host: SetupHost, _ program: AccountProgram?, _ questions: SetupQuestions,
         domain: String, seen: [GuestNetwork], known: [NetworkSummary]

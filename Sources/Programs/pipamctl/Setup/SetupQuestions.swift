@@ -132,7 +132,7 @@ struct SetupQuestions {
 
     /// Whether addresses inside VMs are read. This is only asked on Proxmox VE 8.
     ///
-    /// - `listens`: hosts listen on the ports of VMs, which names them without that.
+    /// - Parameter listens: hosts listen on the ports of VMs, which names them without that.
     func readsAgents(_ accounts: ProxmoxAccounts, listens: Bool) throws -> Bool {
         guard accounts.needsMonitor else { return true }
         if let answer = given.readsAgents { return answer }
@@ -181,7 +181,7 @@ struct SetupQuestions {
     /// Whether to enable ARP probes of VMs and device detection; `nil` to keep the settings. Both
     /// are enabled along with listening. If listening was already on, the user is asked once.
     ///
-    /// - `listens`: the answer of `listensToGuests`.
+    /// - Parameter listens: the answer of `listensToGuests`.
     func extendsListening(_ settings: SetupSettings, listens: Bool?) throws -> Bool? {
         guard settings.asksGuests == nil || settings.hearsDevices == nil,
             listens ?? settings.listensToGuests ?? false, allHostsKnow(.askingGuests)
@@ -249,7 +249,7 @@ struct SetupQuestions {
 
     /// The resolver to print a configuration for; `nil` for none.
     ///
-    /// - `found`: the one that runs on this host.
+    /// - Parameter found: the one that runs on this host.
     func resolver(found: String?) throws -> String? {
         let recipes = ResolverRecipes()
         if let name = given.resolver { return try recipes.name(name) }

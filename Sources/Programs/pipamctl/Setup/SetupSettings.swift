@@ -113,7 +113,7 @@ struct SetupSettings {
 
     /// Maps these networks to this domain, and to no other.
     ///
-    /// - `known`: all networks that the agent knows.
+    /// - Parameter known: all networks that the agent knows.
     mutating func map(_ networks: [CIDR], to domain: String, known: [NetworkSummary] = [])
         throws(ControlError)
     {

@@ -22,7 +22,7 @@ enum SetupWarnings {
 
     /// The warning about a new domain, if there is one.
     ///
-    /// - `isUsed`: the resolver has shown that it is in use, so there is no need to guess.
+    /// - Parameter isUsed: the resolver has shown that it is in use, so there is no need to guess.
     static func about(domain: String, on host: SetupHost, isUsed: Bool = false) -> String? {
         if ".\(domain)".hasSuffix(".local") {
             return """

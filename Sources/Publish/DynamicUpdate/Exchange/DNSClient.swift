@@ -111,8 +111,8 @@ struct Conversation {
     /// Reads the next answer, and checks its TSIG signature. It must not be used before
     /// `Sent.isVerified`. The caller has to find the request by the message's id.
     ///
-    /// - `sent`: the requests by id; notes what was verified.
-    /// - `allowsBareRefusal`: an unsigned REFUSED or SERVFAIL is returned, unverified.
+    /// - Parameter sent: the requests by id; notes what was verified.
+    /// - Parameter allowsBareRefusal: an unsigned REFUSED or SERVFAIL is returned, unverified.
     mutating func receive(
         _ sent: inout [UInt16: Sent], allowsBareRefusal: Bool = false
     ) async throws(ProviderError) -> ServerMessage {

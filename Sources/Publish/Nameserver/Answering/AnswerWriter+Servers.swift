@@ -5,8 +5,10 @@ extension AnswerWriter {
     /// fit. Names of servers below the delegated name are compressed to point at it: most are
     /// there, and long answers help attackers.
     ///
-    /// - `labels`: those of the delegated name below the apex, in wire form and in lower case.
-    /// - `owner`, `apex`: where the delegated name and the zone's are in the answer.
+    /// - Parameter labels: those of the delegated name below the apex, in wire form and in lower
+    ///   case.
+    /// - Parameter owner: where the delegated name is in the answer.
+    /// - Parameter apex: where the zone's name is in the answer.
     mutating func append(
         servers set: SetView, of labels: UnsafeRawBufferPointer, owner: Int, apex: Int
     ) -> Bool {

@@ -19,7 +19,7 @@ package final class ServedIdentity: Sendable {
 
     /// Begins without a certificate.
     ///
-    /// - `asksForCertificates`: clients are asked for a certificate, but need none.
+    /// - Parameter asksForCertificates: clients are asked for a certificate, but need none.
     package init(asksForCertificates: Bool = false) {
         self.asksForCertificates = asksForCertificates
     }

@@ -38,8 +38,8 @@ final class StreamHandler: ChannelInboundHandler {
 
     /// `responder` belongs to the connection's event loop.
     ///
-    /// - `onHandshake`: given with TLS, and called once: with `true` when the handshake succeeded,
-    ///   with `false` if the connection ends before.
+    /// - Parameter onHandshake: given with TLS, and called once: with `true` when the handshake
+    ///   succeeded, with `false` if the connection ends before.
     init(
         settings: NameserverSettings.TCP, responder: StreamResponder,
         onHandshake: ((Bool) -> Void)? = nil

@@ -105,7 +105,7 @@ extension LDNSRecord {
     /// `RecordType.data(of:in:)` does not read: those made by DNSSEC signing, and some rare ones.
     /// The text comes from an operator and is printable ASCII.
     ///
-    /// - `origin`: where names without a dot at their end belong.
+    /// - Parameter origin: where names without a dot at their end belong.
     static func data(
         _ words: [RecordWord], type: RecordType, origin: DomainName
     ) throws(ZoneTextError) -> [UInt8] {

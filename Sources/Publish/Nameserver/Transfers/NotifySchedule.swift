@@ -52,7 +52,7 @@ struct NotifySchedule {
 
     /// Creates an empty schedule.
     ///
-    /// - `zones`: by index, the zones of secondaries that are notified of these alone.
+    /// - Parameter zones: by index, the zones of secondaries that are notified of these alone.
     init(
         secondaries: Int, zones: [Int: Set<DomainName>] = [:], delayMilliseconds: Int64
     ) {

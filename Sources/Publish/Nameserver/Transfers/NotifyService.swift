@@ -12,8 +12,9 @@ final class NotifyService: Sendable {
 
     /// Starts to send NOTIFY messages; does nothing without secondaries.
     ///
-    /// - `settings`: with the endpoints that are open.
-    /// - `configured`: all endpoints, since a secondary may know us by one that opens later.
+    /// - Parameter settings: with the endpoints that are open.
+    /// - Parameter configured: all endpoints, since a secondary may know us by one that opens
+    ///   later.
     init(
         settings: NameserverSettings, configured: [Endpoint], store: ZoneStore,
         admission: TransferAdmission,

@@ -51,7 +51,7 @@ struct ReplyMessage {
 
     /// Starts a message. `reservedOctets` are for a signature behind it.
     ///
-    /// - `limitOctets`: the longest message, unless a single record takes more.
+    /// - Parameter limitOctets: the longest message, unless a single record takes more.
     init(
         _ frame: ReplyFrame, limitOctets: Int, utmostOctets: Int = Self.maximumOctets,
         reservedOctets: Int = 0

@@ -47,8 +47,9 @@ enum SecondaryPoll {
 
     /// Returns the replies that came in time.
     ///
-    /// - `own`: the endpoints of our name server. A secondary may answer only their addresses, so
-    ///   it is asked from these too, and not only from the one that the kernel chooses.
+    /// - Parameter own: the endpoints of our name server. A secondary may answer only their
+    ///   addresses, so it is asked from these too, and not only from the one that the kernel
+    ///   chooses.
     static func replies<Reply: ApexReply>(
         _: Reply.Type, to questions: [Question], from own: [Endpoint] = [], within timeout: Duration
     ) async -> [Question: Reply] {
@@ -91,8 +92,8 @@ enum SecondaryPoll {
 
     /// Collects replies until the stream ends, or each query has a final one or one at each source.
     ///
-    /// - `ids`: each query's message ID.
-    /// - `sources`: from how many addresses each server is asked.
+    /// - Parameter ids: each query's message ID.
+    /// - Parameter sources: from how many addresses each server is asked.
     private static func listen<Reply: ApexReply>(
         _ ids: [Question: UInt16], to replies: AsyncStream<Received<Reply>>,
         sources: [Endpoint: Int]

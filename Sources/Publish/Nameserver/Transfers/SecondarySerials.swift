@@ -15,7 +15,7 @@ package enum SecondarySerials {
 
     /// Queries every server for the SOA serial of every zone.
     ///
-    /// - `timeout`: a server that has not answered by then counts as silent.
+    /// - Parameter timeout: a server that has not answered by then counts as silent.
     package static func ask(
         _ servers: [Endpoint], for zones: [DomainName], within timeout: Duration
     ) async -> Answer {

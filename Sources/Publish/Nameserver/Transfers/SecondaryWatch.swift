@@ -60,7 +60,7 @@ struct SecondaryWatch {
 
     /// Records a refused request for a zone.
     ///
-    /// - `having`: the serial that the client says it has.
+    /// - Parameter having: the serial that the client says it has.
     mutating func refused(
         _ refusal: TransferRefusal, of apex: DomainName, having: SerialNumber? = nil, now: Int64
     ) {

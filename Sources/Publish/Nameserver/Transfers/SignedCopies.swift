@@ -10,8 +10,8 @@ package enum SignedCopies {
     /// if a secondary has it at all: it may list signed zones that we do not know, which ours would
     /// have the secondary delete.
     ///
-    /// - `settings`: those of our name server, with its secondaries.
-    /// - `timeout`: a secondary that has not answered by then counts as having none.
+    /// - Parameter settings: those of our name server, with its secondaries.
+    /// - Parameter timeout: a secondary that has not answered by then counts as having none.
     package static func find(
         of zones: [DomainName], catalog: DomainName? = nil, _ settings: NameserverSettings,
         within timeout: Duration

@@ -52,8 +52,8 @@ final class TransferAdmission: Sendable {
     /// secondary's TLS requirements apply to every client with its key, and to every client from
     /// its address without an allowed key, unless `isGranted`.
     ///
-    /// - `shown`: what TLS shows about the client; `nil` without TLS.
-    /// - `isGranted`: its key may update the zone.
+    /// - Parameter shown: what TLS shows about the client; `nil` without TLS.
+    /// - Parameter isGranted: its key may update the zone.
     func objection(
         to client: IPAddress?, key: TSIGKey?, shown: SecurePeer? = nil, isGranted: Bool = false
     ) -> TransferRefusal.Cause? {

@@ -204,7 +204,8 @@ extension TransferHandler {
         admission.watching { $0.refused(refusal, of: apex, having: serial, now: $1) }
     }
 
-    /// - `cause`: `nil` if the refusal cannot explain why a secondary lacks a zone that we offer.
+    /// - Parameter cause: `nil` if the refusal cannot explain why a secondary lacks a zone that we
+    ///   offer.
     private func refuse(
         _ request: Request, _ code: ResponseCode, for cause: TransferRefusal.Cause? = nil
     ) -> Reply {

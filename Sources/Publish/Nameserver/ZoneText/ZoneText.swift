@@ -64,8 +64,8 @@ extension ZoneText {
     /// it already, between `$FILE name` and `$ENDFILE`. Numbers, names and texts are checked here
     /// before ldns sees the data.
     ///
-    /// - `origin`: where names without a dot at their end belong: the zone.
-    /// - `ttlSeconds`: what holds where neither $TTL nor an SOA record says anything.
+    /// - Parameter origin: where names without a dot at their end belong: the zone.
+    /// - Parameter ttlSeconds: what holds where neither $TTL nor an SOA record says anything.
     package init(reading octets: [UInt8], origin: DomainName, ttlSeconds: UInt32) {
         var context = ZoneTextContext(origin: origin, ttlSeconds: ttlSeconds)
         self.init(reading: octets, &context) { _ in false }

@@ -69,8 +69,8 @@ final class NetBoxClient: Sendable {
 
     /// All rows of a list, sorted by id.
     ///
-    /// - `filters`: one name, and values of which a row has to have one. The server ignores names
-    ///   that it does not know, so the caller checks each row.
+    /// - Parameter filters: one name, and values of which a row has to have one. The server ignores
+    ///   names that it does not know, so the caller checks each row.
     func list(
         _ model: NetBoxModel, fields: String, where filters: [(name: String, value: String)] = []
     ) async throws(ProviderError) -> [JSONValue] {
@@ -99,7 +99,7 @@ final class NetBoxClient: Sendable {
 
     /// Lists the objects that match; `nil` if the token's user may not view this kind of object.
     ///
-    /// - `condition`: a further part of the query, which begins with "&".
+    /// - Parameter condition: a further part of the query, which begins with "&".
     func listIfPermitted(
         _ model: NetBoxModel, fields: String, where filters: [(name: String, value: String)],
         and condition: String = ""
@@ -121,7 +121,7 @@ final class NetBoxClient: Sendable {
     /// Lists the matching objects, converting each as it arrives: in a long list, the converted
     /// rows take less memory than the JSON.
     ///
-    /// - `read`: reads one row; `nil` leaves it out.
+    /// - Parameter read: reads one row; `nil` leaves it out.
     func list<Row>(
         _ model: NetBoxModel, fields: String, where filters: [(name: String, value: String)] = [],
         read: (JSONValue) -> Row?
@@ -194,7 +194,7 @@ final class NetBoxClient: Sendable {
     /// lists without objects, and a number that no object has, are refused with 403 only where the
     /// right is missing.
     ///
-    /// - `action`: "view", "add", "change" or "delete".
+    /// - Parameter action: "view", "add", "change" or "delete".
     func probe(
         _ model: NetBoxModel, _ action: String
     ) async throws(ProviderError) -> HTTPResponse {

@@ -8,8 +8,8 @@ struct NetBoxETag: Hashable, Sendable {
     /// Derives the ETag from a timestamp; `nil` unless that has an offset, such as
     /// `2026-01-01T00:30:00.123456+01:00`.
     ///
-    /// - `time`: `last_updated` as the API has it, in the time zone that TIME_ZONE names at NetBox.
-    ///   ETags have it in UTC.
+    /// - Parameter time: `last_updated` as the API has it, in the time zone that TIME_ZONE names at
+    ///   NetBox. ETags have it in UTC.
     init?(lastUpdated time: String) {
         let isUTC = time.hasSuffix("Z")
         let local = time.dropLast(isUTC ? 1 : 6)

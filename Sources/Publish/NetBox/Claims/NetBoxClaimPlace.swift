@@ -19,8 +19,8 @@ struct NetBoxClaimPlace {
 
     /// Describes an address in `pool`.
     ///
-    /// - `pool`: `nil` if the cluster's state does not know the claim.
-    /// - `vrfs`: the ids of the VRFs that have the name of the pool's routing domain.
+    /// - Parameter pool: `nil` if the cluster's state does not know the claim.
+    /// - Parameter vrfs: the ids of the VRFs that have the name of the pool's routing domain.
     init(in pool: ClaimPool?, vrfs: [Int], defaults: NetBoxDefaults) {
         mask = pool.map { "\($0.subnet.prefixLength)" }
         self.vrfs = pool.map { $0.routingDomain == .global ? [""] : vrfs.map { "\($0)" } }
@@ -39,7 +39,7 @@ struct NetBoxClaimPlace {
     /// The fields that pipam filled for a claim and that are empty now. A guest that takes over the
     /// row keeps the record of them.
     ///
-    /// - `assumed`: the fields to check if the mark has no record.
+    /// - Parameter assumed: the fields to check if the mark has no record.
     static func emptiedFields(
         of row: NetBoxRow, _ value: JSONValue, assuming assumed: [String] = []
     ) -> [String] {
@@ -50,7 +50,7 @@ struct NetBoxClaimPlace {
 
     /// What a person has changed, by the row's mark or else by this description; `nil` if nothing.
     ///
-    /// - `value`: the whole object of the API.
+    /// - Parameter value: the whole object of the API.
     func edit(of row: NetBoxRow, _ value: JSONValue) -> String? {
         var names = Self.emptiedFields(of: row, value, assuming: filled)
         let length = InterfaceAddress(row.fields[.address] ?? "").map { "\($0.prefixLength)" }

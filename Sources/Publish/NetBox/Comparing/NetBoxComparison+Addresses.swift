@@ -241,7 +241,7 @@ extension NetBoxComparison {
     /// An operation that clears a VM's primary IP before that address leaves the VM, which NetBox
     /// would otherwise refuse; `nil` if none is needed.
     ///
-    /// - `place`: the interface that it goes to; `nil` for none.
+    /// - Parameter place: the interface that it goes to; `nil` for none.
     func clearingPrimary(_ row: NetBoxRow, to place: NetBoxReference? = nil) -> NetBoxOperation? {
         guard let former = row.parent.flatMap({ index.interfaces[$0]?.parent }),
             let vm = index.vmsByNumber[former], let address = row.host,

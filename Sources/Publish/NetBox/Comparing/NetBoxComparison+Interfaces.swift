@@ -8,7 +8,7 @@ import Planning
 extension NetBoxComparison {
     /// Compares the interfaces of one guest.
     ///
-    /// - `vm`: the row at NetBox; `nil` if this plan creates it.
+    /// - Parameter vm: the row at NetBox; `nil` if this plan creates it.
     mutating func compareInterfaces(of guest: IPAMGuest, in vm: NetBoxRow?) {
         let mark = mark(of: guest.id)
         let rows = vm.flatMap { index.interfacesByVM[$0.id] } ?? []

@@ -98,7 +98,7 @@ extension NetBoxComparison {
     /// Plans to delete or release (unmark) a leftover address. Returns whether it leaves its
     /// interface.
     ///
-    /// - `withVM`: its VM is released.
+    /// - Parameter withVM: its VM is released.
     private mutating func endAddress(_ row: NetBoxRow, withVM: Bool) -> Bool {
         let name = row.host.map { "\($0)" } ?? ""
         // The address of a claim stays until the claim ends.
@@ -142,7 +142,7 @@ extension NetBoxComparison {
 
     /// Plans to delete or release (unmark) a leftover interface.
     ///
-    /// - `leaving`: the addresses that leave their interfaces.
+    /// - Parameter leaving: the addresses that leave their interfaces.
     private mutating func endInterface(
         _ row: NetBoxRow, withVM: Bool, without leaving: Set<Int>
     ) {
@@ -206,7 +206,7 @@ extension NetBoxComparison {
 
     /// Why a leftover object is only unmarked instead of deleted; `nil` if there is no reason.
     ///
-    /// - `below`: what else speaks against deleting it.
+    /// - Parameter below: what else speaks against deleting it.
     private mutating func reasonToRelease(
         _ row: NetBoxRow, _ model: NetBoxModel, _ end: ObjectEnd, withVM: Bool = false,
         below: String?

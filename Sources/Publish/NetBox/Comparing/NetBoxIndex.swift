@@ -75,7 +75,7 @@ struct NetBoxIndex {
     /// Others' VMs in a cluster that are named like the guest in DNS, or like the guest in any
     /// domain if they have one of its addresses.
     ///
-    /// - `keys`: the keys of the guest's addresses.
+    /// - Parameter keys: the keys of the guest's addresses.
     func foreignRows(
         namedInFull guest: IPAMGuest, at keys: [NetBoxAddressKey], in cluster: Int
     ) -> [NetBoxRow] {

@@ -17,7 +17,7 @@ struct WantedFields: Sendable {
     /// Gives each guest a name. Of guests with one name, the one whose VM has it keeps it; else the
     /// one that has it in DNS gets it, or the lowest VMID.
     ///
-    /// - `present`: the name that a guest's VM has now; `nil` if it has no VM.
+    /// - Parameter present: the name that a guest's VM has now; `nil` if it has no VM.
     init(
         _ guests: [GuestID: IPAMGuest], version: NetBoxVersion,
         choices: Set<NetBoxField.Choice>, present: (GuestID) -> String?

@@ -45,7 +45,7 @@ struct NetBoxInspection: Sendable {
     /// Why deleting a VM would also delete an interface or address that people made or edited;
     /// `nil` if it would not.
     ///
-    /// - `addresses`: those on the VM's interfaces.
+    /// - Parameter addresses: those on the VM's interfaces.
     func addition(
         below interfaces: [NetBoxRow], _ addresses: [NetBoxRow], of cluster: ClusterID
     ) -> String? {

@@ -154,7 +154,7 @@ struct NetBoxContext: Sendable {
     /// The ids of the VLANs with this number that share the nearest scope with the cluster, by
     /// their group or site; else of those without a scope.
     ///
-    /// - `cluster`: `nil` if it is yet to be created.
+    /// - Parameter cluster: `nil` if it is yet to be created.
     func nearestVLANs(_ number: VLANID, to cluster: Cluster?) -> [Int] {
         let numbered = vlans.filter { $0.number == Int(number.number) }
         let places = numbered.compactMap { vlan in

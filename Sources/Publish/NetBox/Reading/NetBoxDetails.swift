@@ -63,8 +63,8 @@ extension NetBoxReader {
 
     /// Reads the `NetBoxDetails` that a plan depends on.
     ///
-    /// - `makesObjects`: the plan creates objects.
-    /// - `addresses`: the ids of addresses that others have.
+    /// - Parameter makesObjects: the plan creates objects.
+    /// - Parameter addresses: the ids of addresses that others have.
     func details(
         makesObjects: Bool, with defaults: NetBoxDefaults, of addresses: Set<Int>
     ) async throws(ProviderError) -> NetBoxDetails {

@@ -118,7 +118,7 @@ struct NetBoxReader: Sendable {
 
     /// Reads the VLANs and their groups into a context.
     ///
-    /// - `own`: the index of our cluster.
+    /// - Parameter own: the index of our cluster.
     func readVLANs(
         _ context: inout NetBoxContext, for own: Int?
     ) async throws(ProviderError) {
@@ -175,7 +175,7 @@ struct NetBoxReader: Sendable {
     /// guests should have. For a guest without a VM, also other VMs that it may be; for a renamed
     /// one, the VM that has its new name.
     ///
-    /// - `marks`: the marks of the guests, also of those that are gone.
+    /// - Parameter marks: the marks of the guests, also of those that are gone.
     func part(
         _ context: NetBoxContext, marks: Set<GuestMark>, guests: [GuestMark: IPAMGuest]
     ) async throws(ProviderError) -> NetBoxView {
@@ -233,7 +233,7 @@ struct NetBoxReader: Sendable {
 
     /// Fetches the VMs with these names, ignoring case.
     ///
-    /// - `names`: in lower case.
+    /// - Parameter names: in lower case.
     private func vms(named names: Set<String>) async throws(ProviderError) -> [NetBoxRow] {
         try await client.rows(.machine, where: "name__ie", in: names.sorted()).filter {
             names.contains($0.fields[.name]?.lowercased() ?? "")

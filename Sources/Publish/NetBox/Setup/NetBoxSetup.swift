@@ -39,7 +39,7 @@ package struct NetBoxSetup: Sendable {
 
     /// Sets up the HTTP client. Throws if the URL or TLS trust is unusable.
     ///
-    /// - `token`: the token to use; `nil` for that of the settings.
+    /// - Parameter token: the token to use; `nil` for that of the settings.
     package init(_ settings: NetBoxSettings, token: Secret? = nil) throws(ProviderError) {
         var settings = settings
         settings.token = token ?? settings.token

@@ -76,8 +76,8 @@ package struct NetBoxOperation: Sendable {
 
     /// Adds fields that only new objects get; leaves other operations as they are.
     ///
-    /// - `fields`: required custom fields. NetBox fills in their defaults only if a request names
-    ///   no custom field at all.
+    /// - Parameter fields: required custom fields. NetBox fills in their defaults only if a request
+    ///   names no custom field at all.
     func completed(
         with fields: [String: JSONValue], _ defaults: NetBoxDefaults
     ) -> NetBoxOperation {

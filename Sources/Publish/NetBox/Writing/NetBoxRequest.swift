@@ -25,8 +25,8 @@ struct NetBoxRequest: Sendable {
 
     /// Sends a batch of operations, and returns which were carried out or refused.
     ///
-    /// - `tag`: for a single object, the ETag that it must still have.
-    /// - `hasRight`: the token's user has the permission, at least for some objects.
+    /// - Parameter tag: for a single object, the ETag that it must still have.
+    /// - Parameter hasRight: the token's user has the permission, at least for some objects.
     func send(_ items: [Item], tag: String? = nil, hasRight: Bool = false) async -> Answer {
         var answer = Answer()
         guard let first = items.first else { return answer }

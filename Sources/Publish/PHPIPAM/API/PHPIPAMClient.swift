@@ -57,9 +57,10 @@ package final class PHPIPAMClient: Sendable {
     /// Sends a request and returns the answer, even a refusal. Throws for refusals that affect
     /// every request: the login is rejected, or the API is off.
     ///
-    /// - `path`: below the app, such as "addresses/13/"; a query holds nothing that needs escaping.
-    /// - `body`: members as the API names them. A PATCH of an address has to have its `tag`, which
-    ///   phpIPAM sets back otherwise.
+    /// - Parameter path: below the app, such as "addresses/13/"; a query holds nothing that needs
+    ///   escaping.
+    /// - Parameter body: members as the API names them. A PATCH of an address has to have its
+    ///   `tag`, which phpIPAM sets back otherwise.
     package func send(
         _ method: HTTPRequest.Method, _ path: String, body: [String: JSONValue]? = nil
     ) async throws(ProviderError) -> PHPIPAMAnswer {

@@ -30,8 +30,8 @@ actor PHPIPAMLogin {
 
     /// Starts without a token.
     ///
-    /// - `pause`: how long a refusal counts.
-    /// - `attempt`: logs in once.
+    /// - Parameter pause: how long a refusal counts.
+    /// - Parameter attempt: logs in once.
     init(
         pause: Duration = PHPIPAMLogin.retryPause, attempt: @escaping @Sendable () async -> Outcome
     ) {

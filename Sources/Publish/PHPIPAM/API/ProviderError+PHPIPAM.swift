@@ -21,7 +21,7 @@ extension ProviderError {
 
     /// An answer that refuses the request.
     ///
-    /// - `code`: where the app's code came from, if that may be what is refused.
+    /// - Parameter code: where the app's code came from, if that may be what is refused.
     init(refusal answer: PHPIPAMAnswer, code: SecretOrigin? = nil) {
         let reason = "phpIPAM refuses: \(answer.call): \(answer.status) \(answer.message)"
         let remedy =

@@ -98,8 +98,8 @@ package struct PHPIPAMNetworks: Sendable {
 
     /// The smallest subnet around an address. Throws if there is none, or more than one.
     ///
-    /// - `names`: the sections that count; `nil` for all.
-    /// - `longest`: subnets with a longer prefix do not count.
+    /// - Parameter names: the sections that count; `nil` for all.
+    /// - Parameter longest: subnets with a longer prefix do not count.
     package func subnet(
         around address: ScopedAddress, in names: Set<String>?, longest: Int? = nil
     ) throws(Obstacle) -> PHPIPAMSubnet {

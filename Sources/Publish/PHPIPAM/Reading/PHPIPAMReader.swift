@@ -8,7 +8,7 @@ package struct PHPIPAMReader: Sendable {
 
     /// Reads subnets, sections and VRFs. Throws if the custom field for marks is too short.
     ///
-    /// - `needsVRFs`: some guest is in a routing domain of its own.
+    /// - Parameter needsVRFs: some guest is in a routing domain of its own.
     package func networks(needsVRFs: Bool) async throws(ProviderError) -> PHPIPAMNetworks {
         var networks = PHPIPAMNetworks()
         let answer = try await client.send(.get, "addresses/custom_fields/")

@@ -22,7 +22,7 @@ struct PatchQueue {
         /// The document to send. Removals stand first, since PowerDNS goes by the order when one
         /// set makes room for another.
         ///
-        /// - `first`: elements that stand before all others, each with a comma behind.
+        /// - Parameter first: elements that stand before all others, each with a comma behind.
         func body(behind first: [UInt8]) -> [UInt8] {
             var body = Self.frame.head
             body.reserveCapacity(groups.reduce(64 + first.count) { $0 + $1.octets })

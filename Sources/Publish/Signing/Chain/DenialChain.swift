@@ -42,8 +42,9 @@ struct DenialChain: Sendable {
 
     /// Updates the chain after names changed.
     ///
-    /// - `touched`: names whose types changed, or that a delegation hides or no longer hides.
-    /// - `tree`: already with the new types.
+    /// - Parameter touched: names whose types changed, or that a delegation hides or no longer
+    ///   hides.
+    /// - Parameter tree: already with the new types.
     mutating func follow(_ touched: Set<DomainName>, tree: inout NameTree) -> Concerned {
         var come: [DomainName] = []
         var gone: [DomainName] = []

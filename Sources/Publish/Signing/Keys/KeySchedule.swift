@@ -31,7 +31,8 @@ package enum KeySchedule {
 
     /// The steps that are due now, and what keys wait for.
     ///
-    /// - `facts`: `nil` as long as the zone is not served signed: then no key changes its stage.
+    /// - Parameter facts: `nil` as long as the zone is not served signed: then no key changes its
+    ///   stage.
     package static func plan(
         _ policy: SigningPolicy, _ keys: [ZoneKey], facts: ZoneFacts?, atSeconds seconds: UInt64
     ) -> KeyPlan {

@@ -58,7 +58,7 @@ package struct NewKey: Sendable {
 
     /// Returns the key in the form that the replicated state stores.
     ///
-    /// - `sealed`: the private half as only members of the cluster can open it.
+    /// - Parameter sealed: the private half as only members of the cluster can open it.
     package func zoneKey(
         sealed: [UInt8], atSeconds seconds: UInt64, stage: ZoneKey.Stage
     ) -> ZoneKey {

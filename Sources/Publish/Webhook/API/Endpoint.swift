@@ -38,7 +38,7 @@ struct Endpoint: Hashable, Sendable {
 
     /// A set of ours as it is sent.
     ///
-    /// - `providerSpecific`: what only the provider understands.
+    /// - Parameter providerSpecific: what only the provider understands.
     init(_ set: RecordSet, providerSpecific: [JSONValue] = []) {
         let targets = set.presentations.map { text in
             set.key.type == .cname || set.key.type == .ptr ? Self.withoutDot(text) : text

@@ -22,7 +22,7 @@ struct ZoneRecords: Sendable {
 
     /// Selects the records of the zone `apex` from a provider's list.
     ///
-    /// - `list`: everything that the provider has, of this zone and of others.
+    /// - Parameter list: everything that the provider has, of this zone and of others.
     init(
         _ list: [Endpoint], apex: DomainName, inner: [DomainName] = [], cluster: ClusterID,
         interim: ClusterID? = nil
@@ -124,10 +124,10 @@ struct ZoneRecords: Sendable {
 extension ZoneRecords {
     /// All record sets except marks whose set exists.
     ///
-    /// - `kept`: marks in the `MarkStore`, since the host stores none.
-    /// - `completed`: marks whose former version no longer counts.
-    /// - `wanted`: sets that are to be written; their marks may be there already.
-    /// - `ttls`: the TTLs of sets for which the provider reports none.
+    /// - Parameter kept: marks in the `MarkStore`, since the host stores none.
+    /// - Parameter completed: marks whose former version no longer counts.
+    /// - Parameter wanted: sets that are to be written; their marks may be there already.
+    /// - Parameter ttls: the TTLs of sets for which the provider reports none.
     func entries(
         cluster: ClusterID, interim: ClusterID? = nil, kept: [RecordSetKey: String],
         completed: [RecordSetKey: WrittenMark], wanted: Set<RecordSetKey>,

@@ -15,7 +15,7 @@ final class AgentConnection: Sendable {
     /// Connects. Throws `noAgent`, `notPermitted`, or `unavailable` if too many connections wait
     /// for the agent already.
     ///
-    /// - `deadline`: for the whole exchange.
+    /// - Parameter deadline: for the whole exchange.
     init(_ path: String, deadline: Duration) throws(ControlError) {
         descriptor = try Self.connect(path)
         self.deadline = deadline

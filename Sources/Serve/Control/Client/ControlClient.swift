@@ -80,8 +80,9 @@ package struct ControlClient: Sendable {
 
     /// Passes events to `consume` as they come, each as one line of JSON with its end.
     ///
-    /// - `from`: the index of the first one; 0 for the oldest that the agent keeps.
-    /// - `follow`: wait for further events, until the task is cancelled or `consume` returns false.
+    /// - Parameter from: the index of the first one; 0 for the oldest that the agent keeps.
+    /// - Parameter follow: wait for further events, until the task is cancelled or `consume`
+    ///   returns false.
     package func events(
         from: UInt64, follow: Bool, consume: ([UInt8]) async -> Bool
     ) async throws(ControlError) {

@@ -66,8 +66,8 @@ package final class EventBuffer: Sendable {
 
     /// The events that are kept, from an index on.
     ///
-    /// - `index`: the first event to return; 0 for the oldest that is kept.
-    /// - `limit`: the most events to return.
+    /// - Parameter index: the first event to return; 0 for the oldest that is kept.
+    /// - Parameter limit: the most events to return.
     ///
     /// Throws `gone` if the first event is not kept any more, or if the index is higher than that
     /// of the next event: then the agent was restarted.

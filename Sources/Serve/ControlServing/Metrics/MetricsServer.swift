@@ -32,8 +32,9 @@ package struct MetricsServer: Service {
     private let whenListening: @Sendable (Int) -> Void
 
     /// Makes a server that calls `metrics` for each scrape.
-    /// - `holder`: the name of the program that listens at a port; `nil` if it cannot be found out.
-    /// - `whenListening`: called once, with the port, when clients can connect.
+    /// - Parameter holder: the name of the program that listens at a port; `nil` if it cannot be
+    ///   found out.
+    /// - Parameter whenListening: called once, with the port, when clients can connect.
     package init(
         metrics: @escaping Source, settings: Settings = Settings(), logger: Logger,
         holder: @escaping @Sendable (UInt16) -> String? = { _ in nil },

@@ -33,8 +33,9 @@ package struct Route: Sendable {
 
     /// A route that answers with JSON.
     ///
-    /// - `status`: the HTTP status for an answer.
-    /// - `explain`: improves the error of a request, also one that never reached the leader.
+    /// - Parameter status: the HTTP status for an answer.
+    /// - Parameter explain: improves the error of a request, also one that never reached the
+    ///   leader.
     package init<Request, Answer: Encodable>(
         _ operation: ControlOperation<Request, Answer>, _ method: @escaping Method<Request, Answer>,
         status: @escaping @Sendable (Answer) -> Int = { _ in 200 },

@@ -24,8 +24,9 @@ package struct DomainUse: Sendable {
 
     /// Asks resolvers, and goes by the first that knows anything; `nil` if none does.
     ///
-    /// - `guests`: the labels that guests would have in the domain, with their known addresses.
-    /// - `primaries`: the first name servers in our SOA records.
+    /// - Parameter guests: the labels that guests would have in the domain, with their known
+    ///   addresses.
+    /// - Parameter primaries: the first name servers in our SOA records.
     package static func ask(
         _ resolvers: [NameServerEndpoint], about domain: String, guests: [String: [String]],
         primaries: Set<String>

@@ -45,7 +45,7 @@ extension ResolverCheckAnswer.Step {
 extension ResolverCheckAnswer {
     /// The steps, the other zones, and what to do.
     ///
-    /// - `unwatched`: the resolvers for which to propose a watch if the check passes.
+    /// - Parameter unwatched: the resolvers for which to propose a watch if the check passes.
     package func text(unwatched: [NameServerEndpoint]) -> String {
         var table = TextTable(
             "ASKED", "AT", "FOR", "STATE", whole: ["ASKED", "AT", "FOR", "STATE"])

@@ -31,7 +31,8 @@ package struct ResolverCheck: Sendable {
     /// Checks a guest's records at the agents and at resolvers, and the other forward zones at the
     /// resolvers. Throws `notFound` if the guest has no records.
     ///
-    /// - `router`: who may have reverse names of others than guests; `nil` to look for none.
+    /// - Parameter router: who may have reverse names of others than guests; `nil` to look for
+    ///   none.
     package func run(
         for guest: GuestAnswer, at resolvers: [NameServerEndpoint], router: NameServerEndpoint?
     ) async throws(ControlError) -> ResolverCheckAnswer {

@@ -20,7 +20,7 @@ struct ResolverDiagnosis {
 
     /// The diagnosis as one result of `resolver check`.
     ///
-    /// - `asked`: the guest's record, if the check is about one.
+    /// - Parameter asked: the guest's record, if the check is about one.
     func step(for asked: WantedRecord? = nil) -> ResolverCheckAnswer.Step {
         .init(
             role: .resolver, name: findings.program.name, server: "\(server)",

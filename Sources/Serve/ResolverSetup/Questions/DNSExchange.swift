@@ -28,10 +28,10 @@ enum DNSExchange {
     /// Sends all queries and returns their results in the same order. It blocks a thread of its
     /// own, as `AgentConnection` does.
     ///
-    /// - `timeout`: counts for each query from when it is first sent. A server that has answered
-    ///   none by then gets no further ones.
-    /// - `pace`: `nil` for servers without a rate limit, such as the agents.
-    /// - `deadline`: when to give up on all that is open, sent or not.
+    /// - Parameter timeout: counts for each query from when it is first sent. A server that has
+    ///   answered none by then gets no further ones.
+    /// - Parameter pace: `nil` for servers without a rate limit, such as the agents.
+    /// - Parameter deadline: when to give up on all that is open, sent or not.
     static func ask(
         _ questions: [(server: NameServerEndpoint, question: DNSQuestion)],
         timeout: Duration = timeout, pace: QueryPace? = .shared,

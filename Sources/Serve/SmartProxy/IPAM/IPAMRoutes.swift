@@ -134,7 +134,7 @@ extension ProxyCall {
 
     /// pipam's own networks, and then the subnets at IPAM servers. Throws if the group has none.
     ///
-    /// - `group`: empty for all.
+    /// - Parameter group: empty for all.
     fileprivate func ipamNetworks(
         in group: String = ""
     ) async throws(ProxyFailure) -> [HostNetwork] {

@@ -35,7 +35,7 @@ actor Logins {
     /// When each accepted login's exemption from the failure limit ends, keyed by its digest.
     private var accepted: [[UInt8]: ContinuousClock.Instant] = [:]
 
-    /// - `source`: `nil` without Proxmox.
+    /// - Parameter source: `nil` without Proxmox.
     init(
         asking source: (any PermissionSource)?,
         now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }

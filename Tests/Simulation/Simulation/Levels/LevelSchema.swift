@@ -9,8 +9,8 @@ struct LevelSchema {
 
     private var messages: [String: [UInt64: Field]] = [:]
 
-    /// - `text`: a line for each message, its name first; lines that begin with a blank go on with
-    ///   the one before.
+    /// - Parameter text: a line for each message, its name first; lines that begin with a blank go
+    ///   on with the one before.
     init(_ text: String) {
         var name = ""
         for line in text.split(separator: "\n") {

@@ -46,7 +46,7 @@ extension Problem {
             details: "\(unstructured: error)", message: error)
     }
 
-    /// - `keys`: the keys and sections that have changed.
+    /// - Parameter keys: the keys and sections that have changed.
     package static func restartNeeded(for keys: String) -> Problem {
         Problem(
             .restartNeeded, .agent, "the changes of \(keys) in the configuration wait for a restart"
@@ -71,7 +71,7 @@ extension Problem {
 
     /// A server listens at an address that the host no longer has.
     ///
-    /// - `section`: the server's section of the configuration.
+    /// - Parameter section: the server's section of the configuration.
     static func addressLost(
         _ code: ProblemCode, at endpoint: String, clients: String, section: String
     ) -> Problem {
@@ -98,7 +98,8 @@ extension Problem {
             remedies: [issuer.joiningRemedy])
     }
 
-    /// - `isUnanswered`: the members may be lost, and reinstalled hosts answer at their addresses.
+    /// - Parameter isUnanswered: the members may be lost, and reinstalled hosts answer at their
+    ///   addresses.
     static func joinRefused(reason: String, _ issuer: CertificateIssuer, isUnanswered: Bool = false)
         -> Problem
     {
@@ -149,8 +150,9 @@ extension Problem {
 
     /// The notice that the CA has to be replaced.
     ///
-    /// - `hasSuccessor`: a new CA is trusted already, but has not issued this host's certificate.
-    /// - `canRotate`: the members would learn of a new CA, since they share a directory.
+    /// - Parameter hasSuccessor: a new CA is trusted already, but has not issued this host's
+    ///   certificate.
+    /// - Parameter canRotate: the members would learn of a new CA, since they share a directory.
     static func caEnding(expiry: Int64, hasSuccessor: Bool, canRotate: Bool) -> Problem {
         let remedy: Remedy =
             if hasSuccessor {
@@ -174,8 +176,8 @@ extension Problem {
     /// The error that no majority of voters answers. It suggests `cluster recover` only if Proxmox
     /// sees no other voter online, since recovering while they run would split the cluster.
     ///
-    /// - `voters`: those beside this host.
-    /// - `networkRemedy`: for the voters that Proxmox sees online; `nil` if it sees none.
+    /// - Parameter voters: those beside this host.
+    /// - Parameter networkRemedy: for the voters that Proxmox sees online; `nil` if it sees none.
     static func noQuorum(voters: [String], online: Set<String>, networkRemedy: Remedy?) -> Problem {
         let offline = voters.filter { !online.contains($0) }.joined(separator: ", ")
         var remedies: [Remedy] = []
@@ -199,8 +201,8 @@ extension Problem {
 // MARK: - The other members
 
 extension Problem {
-    /// - `isDecided`: most members agree, and `hosts` are the others. Otherwise they are all that
-    ///   were compared.
+    /// - Parameter isDecided: most members agree, and `hosts` are the others. Otherwise they are
+    ///   all that were compared.
     static func statesDiffer(on hosts: [String], isDecided: Bool) -> Problem {
         let names = hosts.joined(separator: ", ")
         guard isDecided else {
@@ -235,8 +237,8 @@ extension Problem {
 
     /// The problem of a member that does not answer the leader.
     ///
-    /// - `isDeleted`: Proxmox's cluster no longer has the host.
-    /// - `networkRemedy`: `nil` unless Proxmox sees the host online.
+    /// - Parameter isDeleted: Proxmox's cluster no longer has the host.
+    /// - Parameter networkRemedy: `nil` unless Proxmox sees the host online.
     static func memberSilent(_ name: String, isVoter: Bool, isDeleted: Bool, networkRemedy: Remedy?)
         -> Problem
     {
@@ -266,7 +268,8 @@ extension Problem {
             ])
     }
 
-    /// - `survivor`: the host to recover on, if the others have no majority without this one.
+    /// - Parameter survivor: the host to recover on, if the others have no majority without this
+    ///   one.
     static func hostRolledBack(_ name: String, survivor: String?) -> Problem {
         let recovery: Phrase = """
             run `pipamctl cluster recover --yes-i-lost-the-majority` on \(survivor ?? name)

@@ -41,7 +41,7 @@ extension Problem {
 
     /// The notice that a guest's fixed IPv6 address is in a prefix that its router has given up.
     ///
-    /// - `key`: the option in Proxmox that has the address; `nil` if it is set in pipam.
+    /// - Parameter key: the option in Proxmox that has the address; `nil` if it is set in pipam.
     static func guestPrefixEnded(_ guest: Guest, address: IPAddress, key: String?) -> Problem {
         let remedy: Remedy =
             if let key {
@@ -91,7 +91,7 @@ extension Problem {
 
     /// The notice that another guest or a record has the name of a guest's alias.
     ///
-    /// - `alias`: as it was set; `name` is its whole name.
+    /// - Parameter alias: as it was set; `name` is its whole name.
     static func guestAliasTaken(_ guest: Guest, alias: String, name: DomainName, holder: String)
         -> Problem
     {

@@ -6,7 +6,7 @@ import TerminalText
 extension Problem {
     /// The notice that Proxmox has network changes that are not yet applied on these hosts.
     ///
-    /// - `hosts`: not empty.
+    /// - Parameter hosts: not empty.
     static func networkNotApplied(on hosts: [String]) -> Problem {
         Problem(
             .networkNotApplied, .host(hosts[0]),
@@ -16,7 +16,7 @@ extension Problem {
 
     /// The notice that a guest's NIC is attached differently from its configuration in Proxmox.
     ///
-    /// - `guests`: all that have such a NIC; the first is that of `nic`.
+    /// - Parameter guests: all that have such a NIC; the first is that of `nic`.
     static func networkDrift(of nic: String, _ drift: String, others: Int, guests: [GuestID])
         -> Problem
     {
@@ -56,7 +56,7 @@ extension Problem {
 
     /// The notice that not all devices of a network are recorded, due to an ARP flood or proxy ARP.
     ///
-    /// - `proxies`: the MAC addresses that answer for too many addresses.
+    /// - Parameter proxies: the MAC addresses that answer for too many addresses.
     static func tooManyDevices(
         in network: String, isFlooded: Bool, proxies: [String], scannable: CIDR?
     ) -> Problem {

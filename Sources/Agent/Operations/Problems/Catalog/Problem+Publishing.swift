@@ -13,7 +13,8 @@ extension Problem {
 
     /// The problem that the brake (the guard against mass changes) holds back changes in a zone.
     ///
-    /// - `cause`: a problem that may have made the brake hold, and so has to be solved first.
+    /// - Parameter cause: a problem that may have made the brake hold, and so has to be solved
+    ///   first.
     static func zoneBrake(_ zone: String, sets: Int, reason: String, cause: Problem?) -> Problem {
         var remedy = Remedy.reviewBrake
         if let cause {
@@ -58,7 +59,8 @@ extension Problem {
 
     /// The problem that a provider still has pipam's records in a zone that it no longer gets.
     ///
-    /// - `isOurs`: pipam still has names there, so the provider's own list leaves the zone out.
+    /// - Parameter isOurs: pipam still has names there, so the provider's own list leaves the zone
+    ///   out.
     static func providerZoneLeft(_ zone: String, at provider: String, isOurs: Bool = false)
         -> Problem
     {

@@ -23,8 +23,8 @@ extension Problem {
 
     /// The notice that an entry's device was seen at another address than its name resolves to.
     ///
-    /// - `successor`: who uses the old address now.
-    /// - `obstacle`: why the entry cannot have the new address, such as "is claimed".
+    /// - Parameter successor: who uses the old address now.
+    /// - Parameter obstacle: why the entry cannot have the new address, such as "is claimed".
     static func deviceMoved(
         _ name: DomainName, mac: MACAddress, from old: ScopedAddress, to new: IPAddress,
         successor: String?, obstacle: String?
@@ -74,7 +74,8 @@ extension Problem {
 
     /// The notice that a record of the operator's is in no zone, and so is not served.
     ///
-    /// - `entry`: the entry that the record belongs to, and a name that it could have instead.
+    /// - Parameter entry: the entry that the record belongs to, and a name that it could have
+    ///   instead.
     static func recordOutsideZones(
         _ name: DomainName, types: String, entry: (address: ScopedAddress, label: String)?
     ) -> Problem {
@@ -92,7 +93,7 @@ extension Problem {
 
     /// The notice that the target of one of the operator's records has no address.
     ///
-    /// - `data`: the record's data, as in a zone file.
+    /// - Parameter data: the record's data, as in a zone file.
     static func recordTargetMissing(
         _ key: RecordSetKey, data: String, target: DomainName, in zone: DomainName
     ) -> Problem {
@@ -117,8 +118,8 @@ extension Problem {
 
     /// The notice that a stored record has data that BIND refuses.
     ///
-    /// - `data`: the record's data, as in a zone file.
-    /// - `options`: what `record remove` needs besides to find it, such as its update key.
+    /// - Parameter data: the record's data, as in a zone file.
+    /// - Parameter options: what `record remove` needs besides to find it, such as its update key.
     static func recordMalformed(
         _ key: RecordSetKey, data: String, fault: RecordFault, in zone: DomainName,
         options: [String] = []
@@ -139,7 +140,8 @@ extension Problem {
 
     /// The notice that a record of the operator's hides an address written by a dynamic update.
     ///
-    /// - `ownTypes`: the types of the operator's records that hide what the update key wrote.
+    /// - Parameter ownTypes: the types of the operator's records that hide what the update key
+    ///   wrote.
     static func updateCovered(
         _ key: RecordSetKey, in zone: DomainName, updateKey: String,
         data: (written: String, answered: String), ownTypes: [RecordType], isImportedLease: Bool

@@ -15,7 +15,7 @@ extension AddressTable {
 
     /// The uses of one kind at an address.
     ///
-    /// - `declared`: the declared networks and the subnets of SDN that have the address.
+    /// - Parameter declared: the declared networks and the subnets of SDN that have the address.
     private func uses(
         _ kind: UseKind, of address: ScopedAddress, _ declared: [Network]
     ) -> [AddressUse] {

@@ -107,7 +107,7 @@ package struct AddressUse: Hashable, Sendable {
 
     /// Whether this use keeps a guest from having the address at an IPAM server.
     ///
-    /// - `isDestroyed`: what waits for the end of a grace time is in no claim's way.
+    /// - Parameter isDestroyed: what waits for the end of a grace time is in no claim's way.
     func isRivalAtServers(of id: GuestID, isDestroyed: Bool) -> Bool {
         guest.map { $0 != id } ?? (useKind == .host || canBeReleased && !isDestroyed)
     }

@@ -11,7 +11,7 @@ struct TakenNumbers {
 
     /// Collects the pool's addresses that have a use of one of these kinds.
     ///
-    /// - `besides`: further numbers.
+    /// - Parameter besides: further numbers.
     private init(
         _ kinds: [UseKind], in pool: ClaimPool, of table: AddressTable,
         seen: SeenInfrastructure, besides: [ClosedRange<UInt128>]
@@ -25,7 +25,7 @@ struct TakenNumbers {
 
     /// The addresses that no claim is given.
     ///
-    /// - `isLastResort`: without those that are given when nothing else is left.
+    /// - Parameter isLastResort: without those that are given when nothing else is left.
     init(
         forClaimsIn pool: ClaimPool, of table: AddressTable, isLastResort: Bool,
         seen: SeenInfrastructure? = nil, besides: [ClosedRange<UInt128>] = []

@@ -54,7 +54,7 @@ extension Home {
 
     /// Enters an edit into the books. A side effect counts only if it was announced.
     ///
-    /// - `names`: those that an approved plan showed as going.
+    /// - Parameter names: those that an approved plan showed as going.
     private mutating func book(
         _ intention: Intention, announced lines: [String], approved names: [String]
     ) {

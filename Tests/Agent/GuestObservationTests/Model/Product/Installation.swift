@@ -76,7 +76,7 @@ struct Installation {
 
     /// Runs operations of the control API as root.
     ///
-    /// - `users`: who answers a probe.
+    /// - Parameter users: who answers a probe.
     @discardableResult
     mutating func operate<Answer>(
         probing users: [IPAddress: [String]] = [:], _ body: (Subjects) async throws -> Answer
