@@ -52,10 +52,10 @@ package struct Cuts: Sendable {
         }
     }
 
-    /// Marks these names as known, once all their record sets were passed to `note`.
+    /// Marks these names as known, once all their record sets were passed to `recordSet`.
     package mutating func finish(_ names: some Sequence<DomainName>) { known.formUnion(names) }
 
-    /// Marks the whole zone as known, once all its record sets were passed to `note`.
+    /// Marks the whole zone as known, once all its record sets were passed to `recordSet`.
     package mutating func finishAll() { isComplete = true }
 
     /// The ancestors of `name` that have to be read to know whether a cut is above it.

@@ -54,7 +54,7 @@ package struct SnapshotStore: Sendable {
         try Files.syncDirectory(directory)
     }
 
-    /// Writes a state; returns when it is on the disk. Call `note` next.
+    /// Writes a state; returns when it is on the disk. Call `writeDescriptor` next.
     func write(
         _ capture: SnapshotCapture, at position: LogPosition, configuration: ReplicaConfiguration
     ) throws -> SnapshotDescriptor {
