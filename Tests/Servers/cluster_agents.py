@@ -17,7 +17,7 @@ HEARTBEAT_MILLISECONDS = 100
 ELECTION_MILLISECONDS = 1000
 # Room for five of the log's segments and the other files.
 DISK_OCTETS = 64 << 20
-PAGE_OCTETS = 4096
+PAGE_OCTETS = os.sysconf('SC_PAGE_SIZE')
 # How often agents that ended are started again; systemd would wait for RestartSec, 5 s.
 RESTART_SECONDS = 0.3
 # For so long after the disk has room again, an agent may still end because it was full.
