@@ -89,9 +89,11 @@ let edges: [Target] = [
         "Observe/HostNetwork", "ProxmoxGuests", "Inventory", "Bridging", "Threads", "CNetlink",
         "CSystemCalls"),
     module(
-        "Publish/Nameserver", "Inventory", "Records", "Zones", "InternationalNames", "OpenSSL",
-        "DNSWire", "DnstapMessages", "Threads", "CLDNS", "CSystemCalls", nioCore, nioPosix,
-        protobuf, settings: strict),
+        "Publish/ZoneFiles", "Inventory", "Records", "InternationalNames", "CLDNS",
+        settings: strict),
+    module(
+        "Publish/Nameserver", "Inventory", "Records", "Zones", "ZoneFiles", "OpenSSL", "DNSWire",
+        "DnstapMessages", "Threads", "CSystemCalls", nioCore, nioPosix, protobuf, settings: strict),
     module(
         "Publish/Signing", "Inventory", "Records", "Zones", "OpenSSL", "Threads", "CSystemCalls"),
     // pipamctl links the next three. To start quickly, they use no server or TLS library.
@@ -224,7 +226,7 @@ let agent: [Target] = [
         "AgentStatus", "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState", "Planning",
         "SmartProxy", "HTTPServer", "OpenSSL", "Threads", "Sockets", log, lifecycle),
     module(
-        "Agent/Imports", "Inventory", "Records", "Zones", "ClusterState", "Nameserver", "Control",
+        "Agent/Imports", "Inventory", "Records", "Zones", "ClusterState", "ZoneFiles", "Control",
         "InternationalNames", "TerminalText", "Documents", "Workbooks", "XMLReading"),
     module(
         "Agent/Operations", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
@@ -340,7 +342,8 @@ let tests: [Target] = [
         "Agent/OperationsTests", "ResolverSetup", "Problems", "StateStorage", "AgentStatus",
         "ZonePublishing", "Operations", "Inventory", "Planning", "Records", "Zones", "ClusterState",
         "Signing", "Control", "ControlText", "ControlServing", "OpenSSL", "Threads",
-        "AgentTestSupport", "TestServers", "Consensus", "Nameserver", "Proxmox", "TerminalText",
+        "AgentTestSupport", "TestServers", "Consensus", "Nameserver", "ZoneFiles", "Proxmox",
+        "TerminalText",
         "TestSupport", "HTTPClient", "ClusterMembership", "ConfigurationFiles", "NodeEnrolment",
         "PeerConnections", "AddressAllocation", log),
     suite(
@@ -367,11 +370,11 @@ let tests: [Target] = [
     suite(
         "Publish/NameserverTests", "Inventory", "Records", "Zones", "Nameserver", "HTTPClient",
         "OpenSSL", "DNSWire", "DnstapMessages", "TestServers", "TestSupport", "zone-server",
-        protobuf),
+        "ZoneFiles", protobuf),
     // Transfers our zones to real secondary name servers.
     suite(
         "Publish/TransferTests", "Inventory", "Records", "Zones", "Nameserver", "OpenSSL",
-        "DNSWire", "TestServers", "TestSupport"),
+        "DNSWire", "ZoneFiles", "TestServers", "TestSupport"),
     // Loads records from files, for zone-server and the DNS benchmark.
     .target(
         name: "RecordFiles", dependencies: ["Inventory", "Records", "Zones"],

@@ -48,7 +48,7 @@ fuzz-wire: fuzz-hmac
 	    -emit-module-path .build/fuzz/modules/DNSWire.swiftmodule -c -o .build/fuzz/modules/DNSWire.o \
 	    Sources/Platform/DNSWire/*.swift
 
-FUZZ_NAMESERVER = $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) DNSWire Threads Nameserver Memory hmac) \
+FUZZ_NAMESERVER = $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) DNSWire Threads ZoneFiles Nameserver Memory hmac) \
     -lldns -lcrypto
 
 .PHONY: fuzz-nameserver
@@ -61,6 +61,9 @@ fuzz-nameserver: fuzz-wire fuzz-core
 	$(FUZZ) -module-name Threads -wmo -emit-module \
 	    -emit-module-path .build/fuzz/modules/Threads.swiftmodule -c -o .build/fuzz/modules/Threads.o \
 	    $(filter-out %/OwnThread.swift,$(wildcard Sources/Platform/Threads/*.swift))
+	$(FUZZ) -I .build/fuzz/modules $(FUZZ_C) -module-name ZoneFiles -wmo -emit-module \
+	    -emit-module-path .build/fuzz/modules/ZoneFiles.swiftmodule -c -o .build/fuzz/modules/ZoneFiles.o \
+	    Sources/Publish/ZoneFiles/LDNSRecord.swift
 	$(FUZZ) -I .build/fuzz/modules $(FUZZ_C) -module-name Nameserver -wmo -emit-module \
 	    -emit-module-path .build/fuzz/modules/Nameserver.swiftmodule -c -o .build/fuzz/modules/Nameserver.o \
 	    $(FUZZ_ANSWER)
@@ -121,10 +124,9 @@ fuzz-zone: fuzz-core
 	$(FUZZ) -I Sources/System/CIDN2 -module-name InternationalNames -wmo -emit-module \
 	    -emit-module-path .build/fuzz/modules/InternationalNames.swiftmodule \
 	    -c -o .build/fuzz/modules/InternationalNames.o Sources/Platform/InternationalNames/*.swift
-	$(FUZZ) -I .build/fuzz/modules -I Sources/System/CLDNS -I Sources/System/CIDN2 -module-name Nameserver \
+	$(FUZZ) -I .build/fuzz/modules -I Sources/System/CLDNS -I Sources/System/CIDN2 -module-name ZoneFiles \
 	    -o .build/fuzz/zone-text Tests/Fuzz/ZoneTextFuzz.swift \
-	    Sources/Publish/Nameserver/ZoneText/*.swift \
-	    Sources/Publish/Nameserver/Table/LDNSRecord.swift \
+	    Sources/Publish/ZoneFiles/*.swift \
 	    $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) InternationalNames) -lldns -lcrypto -lidn2
 	.build/fuzz/zone-text $(FUZZ_RUN) -max_len=2000 -dict=Tests/Fuzz/zone.dict .build/fuzz/zones \
 	    Tests/Fuzz/Seeds/zone

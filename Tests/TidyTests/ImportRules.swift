@@ -54,11 +54,12 @@ enum ImportRules {
         Target(
             .observe, "HostNetwork",
             ["ProxmoxGuests", "Inventory", "Bridging", "Threads", "CNetlink", "CSystemCalls"]),
+        Target(.publish, "ZoneFiles", ["Inventory", "Records", "InternationalNames", "CLDNS"]),
         Target(
             .publish, "Nameserver",
             nio.union([
-                "Inventory", "Records", "Zones", "InternationalNames", "OpenSSL", "DNSWire",
-                "DnstapMessages", "Threads", "CLDNS", "CSystemCalls", "SwiftProtobuf",
+                "Inventory", "Records", "Zones", "ZoneFiles", "OpenSSL", "DNSWire",
+                "DnstapMessages", "Threads", "CSystemCalls", "SwiftProtobuf",
             ])),
         Target(
             .publish, "Signing",
@@ -239,7 +240,7 @@ enum ImportRules {
         Target(
             .agent, "Imports",
             [
-                "Inventory", "Records", "Zones", "ClusterState", "Nameserver", "Control",
+                "Inventory", "Records", "Zones", "ClusterState", "ZoneFiles", "Control",
                 "InternationalNames", "TerminalText", "Documents", "Workbooks", "XMLReading",
             ]),
         Target(

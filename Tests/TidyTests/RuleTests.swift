@@ -75,7 +75,7 @@ import Testing
 
     @Test func aSystemModuleWithTwoOwnersIsFound() {
         let one = [
-            source("import CLDNS", at: "Sources/Publish/Nameserver/A.swift"),
+            source("import CLDNS", at: "Sources/Publish/ZoneFiles/A.swift"),
             source("import CIDN2", at: "Sources/Platform/InternationalNames/A.swift"),
             source("import COpenSSL", at: "Sources/Platform/OpenSSL/A.swift"),
             source("import CCurl", at: "Sources/Platform/HTTPClient/A.swift"),

@@ -1,5 +1,5 @@
 import Inventory
-import Nameserver
+import ZoneFiles
 import Records
 import TestSupport
 

@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import Nameserver
+@testable import ZoneFiles
 
 /// Data that is taken without ldns is the same as ldns would have made of it.
 @Suite struct PlainDataTests {

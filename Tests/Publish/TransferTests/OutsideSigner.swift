@@ -1,6 +1,6 @@
 import Foundation
 import Inventory
-import Nameserver
+import ZoneFiles
 import Records
 import TestServers
 import Testing

@@ -1,7 +1,7 @@
 package import ClusterState
 package import Control
 import Inventory
-import Nameserver
+import ZoneFiles
 import TerminalText
 import Zones
 

@@ -1,7 +1,7 @@
 import Control
 import Documents
 package import Inventory
-import Nameserver
+import ZoneFiles
 import Workbooks
 
 /// The reader of people's lists: hosts files, CSV, Markdown and workbooks. Each line with an

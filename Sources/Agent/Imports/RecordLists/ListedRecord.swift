@@ -1,7 +1,7 @@
 import Control
 import Inventory
 import InternationalNames
-import Nameserver
+import ZoneFiles
 import Records
 import Zones
 

@@ -1,6 +1,6 @@
 import Documents
 import Inventory
-import Nameserver
+import ZoneFiles
 
 /// The static leases and names in OpenWrt's /etc/config/dhcp, also as `uci show dhcp` prints it.
 struct OpenWrtSettings {

@@ -1,6 +1,6 @@
 import Documents
 import Inventory
-import Nameserver
+import ZoneFiles
 import Records
 
 /// The local DNS records in Pi-hole's pihole.toml.

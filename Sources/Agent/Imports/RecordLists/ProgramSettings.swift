@@ -1,7 +1,7 @@
 import Control
 import Documents
 import Inventory
-import Nameserver
+import ZoneFiles
 import TerminalText
 
 /// The records in the configuration of a router or resolver, or in JSON or YAML.

@@ -1,6 +1,6 @@
 import Documents
 import Inventory
-import Nameserver
+import ZoneFiles
 import Records
 
 /// Records in JSON or YAML, as the programs and APIs of DNS hosters write them. The formats use

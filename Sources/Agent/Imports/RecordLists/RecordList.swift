@@ -1,7 +1,7 @@
 import Control
 import Documents
 import Inventory
-import Nameserver
+import ZoneFiles
 import Records
 import TerminalText
 import Zones

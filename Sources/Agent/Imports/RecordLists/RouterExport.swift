@@ -1,6 +1,6 @@
 import Documents
 import Inventory
-import Nameserver
+import ZoneFiles
 import Records
 
 /// The static names and leases in an export of RouterOS. They stand below "/ip dns static" and

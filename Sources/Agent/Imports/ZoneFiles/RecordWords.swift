@@ -1,6 +1,6 @@
 package import Control
 package import Inventory
-import Nameserver
+import ZoneFiles
 package import Records
 
 /// A record's RDATA as a user typed it, in words, to be parsed into wire format.

@@ -1,5 +1,5 @@
 import Inventory
-import Nameserver
+import ZoneFiles
 package import Records
 
 /// The record sets from a table's second column of names, such as "Name" beside "Hostname". A zone

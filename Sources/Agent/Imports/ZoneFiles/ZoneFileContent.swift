@@ -1,6 +1,6 @@
 package import Control
 package import Inventory
-import Nameserver
+import ZoneFiles
 package import Records
 import TerminalText
 package import Zones

@@ -1,6 +1,7 @@
 import DNSWire
 import Inventory
 import Records
+import ZoneFiles
 
 /// Turns record sets into the blobs that `SetView` describes. ldns checks and canonicalises the
 /// data, unless they are plainly canonical already.

@@ -1,11 +1,11 @@
 import CLDNS
 import Glibc
 import Inventory
-import Records
+package import Records
 
 /// One resource record inside ldns, freed with its owner. Only data from those who may write
 /// records comes here, and never a message: ldns is known to leak and to abort on some.
-struct LDNSRecord: ~Copyable {
+package struct LDNSRecord: ~Copyable {
     private let record: UnsafeMutablePointer<ldns_rr>
 
     /// Reads a record in wire form without compression: owner, type, class, TTL, length, data.
@@ -78,7 +78,9 @@ extension LDNSRecord {
 
     /// Validates record data in wire form, and returns their canonical form for the zone table. If
     /// ldns knows the type, the data must have all its fields.
-    static func canonical(_ data: [UInt8], type: RecordType) throws(ZoneTextError) -> [UInt8] {
+    package static func canonical(_ data: [UInt8], type: RecordType) throws(ZoneTextError)
+        -> [UInt8]
+    {
         guard !opaqueTypes.contains(type.rawValue) else { return data }
         // A CSYNC record may name no type (RFC 7477 section 2.1.1.2.1); ldns wants one.
         guard type != csync || data.count != csyncHeadOctets else { return data }
