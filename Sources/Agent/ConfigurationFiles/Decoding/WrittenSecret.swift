@@ -93,11 +93,18 @@ extension WrittenSecret {
 
     /// Removes BIND's `/* ... */`, in which a former key may stand. Base64 has no asterisk.
     private static func withoutBlockComments(_ text: String) -> String {
-        let parts = text.split(separator: "/*", omittingEmptySubsequences: false)
-        let rest = parts.dropFirst().map { part in
-            part.firstRange(of: "*/").map { part[$0.upperBound...] } ?? ""
+        var kept = ""
+        var rest = text[...]
+        while let start = rest.firstRange(of: "/*"),
+            let end = rest[start.upperBound...].firstRange(of: "*/")
+        {
+            kept += rest[..<start.lowerBound]
+            // Inside a word it is part of a path, as in NSD's "conf.d/*.conf".
+            let isComment = kept.last.map { $0.isWhitespace || ";{}".contains($0) } ?? true
+            kept += isComment ? " " : "/*"
+            rest = rest[(isComment ? end : start).upperBound...]
         }
-        let kept = (parts.prefix(1) + rest).joined(separator: " ").withoutBlanksAround
+        kept = (kept + rest).withoutBlanksAround
         // A file with nothing but a comment was read before, and still is.
         return kept.allSatisfy(\.isWhitespace) ? text : kept
     }
