@@ -26,9 +26,15 @@ struct GeneratedSeries {
         // Quoted text is split into words once more, as BIND does.
         self.words = words.dropFirst().flatMap { word in
             guard word.isQuoted else { return [word] }
-            var scanner = ZoneLineScanner(Array(word.text.replacing(#"\""#, with: "\"").utf8))
-            return scanner.next()?.words ?? []
+            let unescaped = Self.line(of: word.text.replacing(#"\""#, with: "\""))
+            // A quote without a partner stays a character of the text.
+            return (unescaped?.failure == nil ? unescaped : Self.line(of: word.text))?.words ?? []
         }
+    }
+
+    private static func line(of text: String) -> ZoneLineScanner.Line? {
+        var scanner = ZoneLineScanner(Array(text.utf8))
+        return scanner.next()
     }
 
     private static func range(_ text: String) -> (first: Int, last: Int, step: Int)? {
@@ -72,8 +78,10 @@ struct GeneratedSeries {
                 guard let digits = digits(of: number, form) else {
                     throw ZoneTextError("${\(form)} is not such as ${0,3,d}")
                 }
-                made += digits
                 rest = rest[rest.index(after: end)...]
+                // Nibbles of an even width end with a dot, which only a further label needs.
+                let isLabelNext = rest.first.map { $0 != "." } ?? false
+                made += digits.last == "." && !isLabelNext ? String(digits.dropLast()) : digits
             } else {
                 made += String(number)
             }

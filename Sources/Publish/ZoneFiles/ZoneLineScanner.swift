@@ -45,8 +45,8 @@ struct ZoneLineScanner {
     private static let blanks: [[UInt8]] = [
         [0xC2, 0xA0], [0xE2, 0x80, 0x8B], [0xE2, 0x80, 0xAF],
     ]
-    /// What indents a line: a space, a tab, U+00A0 and U+202F. U+200B has no width.
-    private static let indents: [[UInt8]] = [[0x20], [0x09], [0xC2, 0xA0], [0xE2, 0x80, 0xAF]]
+    /// The blanks that have a width: a space, a tab, U+00A0 and U+202F.
+    private static let wideBlanks: [[UInt8]] = [[0x20], [0x09], [0xC2, 0xA0], [0xE2, 0x80, 0xAF]]
     /// The typographic quotes of word processors, in UTF-8. They are rejected, to avoid guessing
     /// where a text ends.
     private static let lookalikes: [[UInt8]] = [
@@ -65,11 +65,20 @@ struct ZoneLineScanner {
     mutating func next() -> Line? {
         while position < octets.count {
             var entry = Entry(number: number)
-            entry.isIndented = Self.indents.contains { octets[position...].starts(with: $0) }
+            entry.isIndented = isAtIndent
             read(&entry)
             if entry.failure != nil || !entry.words.isEmpty { return entry.line }
         }
         return nil
+    }
+
+    /// Whether the line that starts here is indented. Web pages indent with several no-break
+    /// spaces; a single one has strayed before an owner's name.
+    private var isAtIndent: Bool {
+        let line = octets[position...]
+        guard let first = Self.wideBlanks.first(where: line.starts(with:)) else { return false }
+        return first.count == 1
+            || Self.wideBlanks.contains(where: line.dropFirst(first.count).starts(with:))
     }
 
     /// Reads up to the end of an entry; after a failure, up to the end of its line.

@@ -156,6 +156,17 @@ import Testing
         #expect(lines(text).last == last)
     }
 
+    /// BIND refuses these, but what they mean is clear.
+    @Test(arguments: [
+        ("10 A 192.0.2.1\n\u{A0}11 A 192.0.2.2", "2 11.example.com. 300 A 192.0.2.2"),
+        ("$GENERATE 1-1 ${0,2,n}.0 A 192.0.2.$", "1 1.0.example.com. 300 A 192.0.2.1"),
+        ("$GENERATE 1-1 ${0,4,n} A 192.0.2.$", "1 1.0.example.com. 300 A 192.0.2.1"),
+        (#"$GENERATE 1-1 h$ TXT "19\"""#, #"1 h1.example.com. 300 TXT "19\"""#),
+    ])
+    func aSlipIsReadAsItWasMeant(file: String, last: String) {
+        #expect(lines(read(file)).last == last)
+    }
+
     @Test(arguments: ["#", "//"]) func aForeignCommentBehindATextIsReported(mark: String) {
         let warnings = read("@ TXT \"v=spf1 -all\" \(mark) mail").warnings
         #expect(warnings.map { $0.reason.hasSuffix("a comment begins with ;") } == [true])
