@@ -51,7 +51,7 @@ struct SettingsApproval {
     func run(agrees: (String) throws -> Bool) async throws -> Bool {
         guard let preview = await arrival() else {
             StandardStreams.complain(
-                prose: "pipamctl: the cluster does not have these settings yet; "
+                "pipamctl: the cluster does not have these settings yet; "
                     + "see pipamctl config diff, then run this again")
             guard forecast?.formerDomain == nil else { return false }
             return (try? await client.answer(to: SettingsAPI.difference()))?.held == nil
@@ -157,13 +157,12 @@ struct SettingsApproval {
     /// Says how to go on with settings that setup does not approve. Returns `false`.
     private func keepWaiting(_ change: DomainChange?) -> Bool {
         StandardStreams.complain(
-            prose: "pipamctl: the settings are written, but wait for approval, since they would "
+            "pipamctl: the settings are written, but wait for approval, since they would "
                 + "remove published names; see pipamctl plan show, then run pipamctl plan "
                 + "apply --provider settings")
         guard let change else { return false }
         StandardStreams.complain(
-            prose:
-                "pipamctl: plan apply ends all names under \(change.former) at once; only pipamctl "
+            "pipamctl: plan apply ends all names under \(change.former) at once; only pipamctl "
                 + "setup --domain \(change.domain) can redirect them")
         return false
     }

@@ -130,7 +130,7 @@ extension Setup {
             let plan = try ForwardingPlan(forwarding, guestsOnly: guestsOnly)
             try StandardStreams.emit(TableLayout.fitting { resolver.recipe(plan) })
         } catch {
-            StandardStreams.complain(prose: "pipamctl: \(error)")
+            StandardStreams.complain("pipamctl: \(error)")
             throw CommonOptions.attention
         }
     }

@@ -153,7 +153,7 @@ struct Setup: AsyncParsableCommand {
         } catch let status as ExitCode {
             throw status
         } catch {
-            StandardStreams.complain(prose: "pipamctl: \(error)")
+            StandardStreams.complain("pipamctl: \(error)")
             throw ExitCode.failure
         }
     }
