@@ -43,7 +43,8 @@
  *   warnings: string[], warning_summary?: string[], address?: string, guest?: GuestNetworkSettings,
  *   undoes?: UndoneChange, tables?: ImportedTable[], differing_names?: DifferingName[],
  *   further_differing_names?: number, edit?: EditReport}} EditAnswer
- * @typedef {{kind: string, subject: string, from: string[], to: string[]}} EditChange
+ * @typedef {{kind: string, subject: string, from: string[], to: string[], name?: string,
+ *   values?: HistoryValues}} EditChange
  * @typedef {{outcome: string, lines: string[], further_changes: number, undo?: number,
  *   is_final?: boolean, warnings?: string[], fingerprint?: number}} EditReport
  * @typedef {{provider: string, state: string, reason?: string}} EntryState
@@ -91,8 +92,12 @@
  * @typedef {{after: number, until: number, time: number}} HistoryGap
  * @typedef {{index: number, time: number, host: string, user?: string, login?: string,
  *   cause: string, comment?: string, kind: string, subject: string, from: string[], to: string[],
- *   zone?: string, name?: string, address?: string, guest?: number,
- *   guest_name?: string}} HistoryItem
+ *   zone?: string, name?: string, address?: string, guest?: number, guest_name?: string,
+ *   values?: HistoryValues}} HistoryItem
+ * @typedef {{name?: string, host?: string, holder?: string, mac?: string, reverse_name?: string,
+ *   link?: string, note?: string, aliases?: string[], addresses?: string[]}} HistoryState
+ * @typedef {{topic: string, key?: string, part?: string, before?: HistoryState,
+ *   after?: HistoryState, update_key?: string, requester?: string}} HistoryValues
  * @typedef {{index: number, hosts: HostSummary[]}} HostListAnswer
  * @typedef {{name: string, addresses: string[], guests: number, is_member: boolean,
  *   is_leader: boolean, state?: string}} HostSummary
@@ -152,8 +157,8 @@
  * @typedef {{index: number, recipes: ResolverRecipe[]}} RecipeListAnswer
  * @typedef {{index: number, zone: string, outcome: string, version: number, added: number,
  *   changed: number, removed: number, differences: RecordDifference[], findings: RecordRemark[],
- *   guests: number[], zone_change?: string, can_undo?: boolean, tables?: ImportedTable[],
- *   key?: string, edit?: EditReport}} RecordChangeAnswer
+ *   guests: number[], zone_change?: string, consequences?: EditChange[], can_undo?: boolean,
+ *   tables?: ImportedTable[], key?: string, edit?: EditReport}} RecordChangeAnswer
  * @typedef {{name: string, type: string, ttl?: number, from: string[],
  *   to: string[]}} RecordDifference
  * @typedef {{zone: string, name: string, type: string, ttl: number, data: string, guest?: number,
