@@ -98,6 +98,47 @@ import Zones
         #expect(cluster.state.editsKept(whenRestoring: cluster.state).isEmpty)
     }
 
+    @Test func anIPAMServerThatHasMovedKeepsItsApproval() throws {
+        let lost = try StateUnderTest {
+            $0.ipamServers = ["netbox": ProviderSettings(address: "https://old")]
+        }
+        var settings = lost.settings
+        settings.ipamServers = ["netbox": ProviderSettings(address: "https://new")]
+        var state = try newCluster(atSeconds: lost.time)
+        func apply(_ body: Command.Body) throws {
+            _ = try state.apply(Command(body, atSeconds: lost.time))
+        }
+        try apply(.configure(settings, ConfigureTerms(isApproved: true)))
+        try apply(.approve(provider: "netbox", zone: "pve"))
+        try restore(lost.state, into: &state)
+        #expect(!state.isApproved(ipamServer: "netbox"))
+        state = try ReplicatedState(snapshot: state.snapshot())
+        try apply(.configure(settings, ConfigureTerms(isApproved: true)))
+        #expect(state.isApproved(ipamServer: "netbox"))
+    }
+
+    /// There are many keys, since their claims are carried over in no fixed order.
+    @Test func bothClaimsOfAKeyInOverlappingPoolsStay() throws {
+        let lost = try StateUnderTest()
+        var state = try newCluster(atSeconds: lost.time)
+        let narrow = ClaimPool(try #require(CIDR("10.0.0.0/24")))
+        let wide = ClaimPool(try #require(CIDR("10.0.0.0/16")))
+        for number: UInt64 in 1...20 {
+            let key = ClaimKey.mac(try #require(MACAddress(bits: 0x5254_0000_0000 + number)))
+            let address = try #require(IPAddress("10.0.0.\(100 + number)"))
+            let reservation = Reservation(
+                pool: narrow, key: key, address: address, requester: "foreman")
+            let request = ClaimRequest(pool: wide, key: key, strategy: .sequential)
+            for body: Command.Body in [.reserveAddress(reservation), .claim(request)] {
+                _ = try state.apply(Command(body, atSeconds: lost.time))
+            }
+        }
+        let claimed = Set(state.claims.map(\.address))
+        #expect(claimed.count == 40)
+        try restore(lost.state, into: &state)
+        #expect(Set(state.claims.map(\.address)) == claimed)
+    }
+
     @Test func watchedResolversOfBothClustersStay() throws {
         var lost = try StateUnderTest()
         let places = ["10.0.0.53", "[fd00::53]:5353"].compactMap { Endpoint($0, defaultPort: 53) }

@@ -50,7 +50,8 @@ extension ReplicatedState {
 
     /// Loads a part of an IPAM server's ledger from a snapshot.
     mutating func restore(_ message: MessageGuestLedger) throws(ClusterStateError) {
-        guard let cluster, message.isFormer == (settings.ipamServers[message.name] == nil) else {
+        // After a restore, a server may also have a former ledger, for another address.
+        guard let cluster, message.isFormer || settings.ipamServers[message.name] != nil else {
             throw .meaningless(field: "guest_ledger.name")
         }
         let known = message.isFormer ? formerGuestLedgers : guestLedgers

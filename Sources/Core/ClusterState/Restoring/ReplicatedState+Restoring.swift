@@ -212,11 +212,13 @@ extension ReplicatedState {
             claimTable.remove(rival.slot)
             endReservations(of: rival)
         }
-        for claim in present.claims {
+        // All are chosen before any is added, since their order differs from host to host.
+        let kept = present.claims.filter { claim in
             // An offer does not take back what was confirmed.
             let known = self.claim(of: claim.key, in: claim.pool)
-            if known == nil || known?.expiresAtSeconds != nil { claimTable.put(claim) }
+            return known == nil || known?.expiresAtSeconds != nil
         }
+        for claim in kept { claimTable.put(claim) }
         let ended = present.endedClaims.claims.values.filter { claim(on: $0.scopedAddress) == nil }
         remember(ended: ended.sorted { $0.slot < $1.slot })
         for entry in present.entries.all.values { entries.put(entry, at: entry.address) }
