@@ -158,6 +158,11 @@ extension Installation {
                 try hosts.apply(.changeSDN(change))
             }
         case .lease: _ = update("lease.\(Rack.domain)", .a, to: address.octets, key: "rack")
+        case .backupNIC:
+            var links =
+                state.links["pve1"] ?? HostLinks(node: "pve1", links: [], hasPendingChanges: false)
+            links.furtherAddresses = [address]
+            try hosts.apply(.reportLinks(links))
         case .nextAddress:
             var guest = try stranger(Rack.renumbered)
             guest.name = "renumbered"

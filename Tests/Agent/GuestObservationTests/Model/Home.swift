@@ -216,7 +216,7 @@ struct Home {
         }
         try pipam.hosts.reportAll()
         try pipam.hosts.reportGone(books.missing.keys.sorted())
-        for use in [Rack.Use.behindVM, .nextAddress] {
+        for use in [Rack.Use.behindVM, .nextAddress, .backupNIC] {
             for number in books.rack?.placed[use] ?? [] { try pipam.place(use, at: number) }
         }
         try pipam.hosts.apply(.advance)

@@ -15,6 +15,10 @@ extension Home {
         var restored = pipam
         restarted.hosts.state = try ReplicatedState(snapshot: pipam.state.snapshot())
         try restored.setUp()
+        // A backup has no links: the hosts report theirs to the new cluster.
+        for number in books.rack?.placed[.backupNIC] ?? [] {
+            try restored.place(.backupNIC, at: number)
+        }
         try await restored.operate { try await $0.backups.restore(.init(text: Array(text.utf8))) }
         let rows = try await pipam.rows(answers)
         for (name, copy) in [("snapshot", restarted), ("restore", restored)] {

@@ -7,17 +7,22 @@ struct Rack {
     enum Use: String, CaseIterable, CustomStringConvertible {
         case host, guest, reservation, claim, entry, gateway, sdnEntry, record, nameServer
         case missingGuest, nextAddress, lease, device, behindVM, destroyedGuest, range, endedClaim
+        /// A host has it on a NIC without a bridge.
+        case backupNIC
 
         /// The address is a certain machine's, whatever a VM sends.
         static let firm: Set<Use> = [.host, .guest, .reservation, .claim, .sdnEntry]
         /// The operator cannot give it to another machine without ending that use.
         static let promised = firm.union([.entry, .record, .missingGuest])
         /// No claim gets it.
-        static let taken = promised.union([.gateway, .nameServer, .nextAddress, .lease, .range])
+        static let taken = promised.union([
+            .gateway, .nameServer, .nextAddress, .lease, .range, .backupNIC,
+        ])
         /// It may be in use, so it is chosen last.
         static let doubtful: Set<Use> = [.device, .behindVM, .endedClaim]
         static let placeable: [Use] = [
             .record, .reservation, .entry, .sdnEntry, .lease, .device, .behindVM, .nextAddress,
+            .backupNIC,
         ]
 
         var description: String { rawValue }
