@@ -115,6 +115,7 @@ def a_netbox_without_a_token_is_taken_out(lab):
 
 @case('fingerprint_not_required')
 def a_fingerprint_beside_a_ca_is_taken_out(lab):
+    services.share_secret(lab, 'netbox-token', 'a' * 40)
     netbox = {'url': 'https://127.0.0.1:9', 'ca_file': '/etc/ssl/certs/ca-certificates.crt'}
     lab.proxmox.configure({'ipam': {'netbox': {**netbox, 'fingerprint': 'ab' * 32}}})
     problem = lab.see('fingerprint_not_required', words='ipam.netbox.fingerprint')
