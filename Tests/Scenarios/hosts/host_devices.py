@@ -263,7 +263,7 @@ def scan(lab: Lab) -> None:
                 senders.add(socket.inet_ntoa(frame[28:32]))
     except BlockingIOError:
         check("from its own address", senders - {cluster_network.address(1)}, {"10.20.0.2"})
-    for network, words in (("tagged", "no host has"), ("10.20.0.0/21", "too large")):
+    for network, words in (("tagged", "no host can scan"), ("10.20.0.0/21", "too large")):
         lab.hosts[2].ask("network", "scan", network, refused=words)
 
 

@@ -47,7 +47,8 @@ QUESTIONS = re.compile(
 )
 # The title of a section for a host after `setup` begins so.
 HOST = "host: "
-PATIENCE_SECONDS = 10
+# Longer than the 15 s after which an agent compares its zones, which a metric shows.
+PATIENCE_SECONDS = 20
 SETTLING_SECONDS = 0.3
 
 

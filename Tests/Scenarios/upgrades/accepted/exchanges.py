@@ -45,6 +45,13 @@ EXCHANGES: list[tuple[str, str, str, str]] = [
     ),
     ("POST networks/", " was added |", " is known |", "a network need not be added to be edited"),
     (
+        "POST networks/scan",
+        "no host has an address in 10.0.5.0/24 and all of that network on its link",
+        "no host can scan 10.0.5.0/24: none has an address in it with a netmask that covers all "
+        "of it",
+        "new users did not understand it",
+    ),
+    (
         "POST keys/add",
         "algorithm and secret.",
         r"algorithm and secret.\n# There, turn on \"Override client update\" and "
