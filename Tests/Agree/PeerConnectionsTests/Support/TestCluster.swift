@@ -133,6 +133,11 @@ func withCluster(
 ) async throws {
     let ca = try TestCA()
     try await withNodes(1...count, ca, limits, []) { nodes in
+        // All know the members before the first dials, which would otherwise be refused.
+        let members = nodes.map(\.peer).map {
+            Peer(replica: $0.replica, identity: $0.identity, addresses: [])
+        }
+        for node in nodes { node.network.update(peers: members) }
         for node in nodes { node.network.update(peers: nodes.map(\.peer)) }
         for node in nodes {
             let others = Set(nodes.map(\.replica)).subtracting([node.replica])
