@@ -332,7 +332,7 @@ package struct DerivationRules: Hashable, Sendable {
     package var undoesZoneChangesWhole: Bool { level >= Level.v080 }
 
     /// An entry's record keeps its TTL and comment under a new name, its second name moves with it,
-    /// and naming an address leaves a zone's own record there.
+    /// naming an address leaves a zone's own record there, and a new note adds no PTR record.
     package var keepsEntryRecords: Bool { level >= Level.v080 }
 
     /// No zone is added at a name that keeps a CNAME record.

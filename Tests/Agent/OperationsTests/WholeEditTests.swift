@@ -107,6 +107,18 @@ import Testing
         #expect(try await records("laser.example.com.") == ["10.0.0.30 77 why"])
     }
 
+    @Test func onlyNamingAnEntryAgainBringsARemovedPointerBack() async throws {
+        try await addEntry(30, name: "printer")
+        _ = try await control.records.remove(RecordRemoveRequest(name: "10.0.0.30", type: "PTR"))
+        var request = EntryRequest(address: "printer")
+        request.note = "by the door"
+        _ = try await control.entries.set(request)
+        #expect(try await records("30.0.0.10.in-addr.arpa.").isEmpty)
+        request.name = "printer"
+        _ = try await control.entries.set(request)
+        #expect(try await records("30.0.0.10.in-addr.arpa.") == ["printer.example.com. 300 -"])
+    }
+
     @Test func aSecondNameMovesWithItsEntry() async throws {
         try await addEntry(30, name: "printer")
         try await setRecord("10.0.0.30", "PTR", "second.example.com")

@@ -30,6 +30,9 @@ extension EditPlan {
                 !new.aliases.isEmpty
                 || state.rules.guardsEntryMoves && former?.name == nil && new != former
             add(new, formerName: waits ? change.former.flatMap(state.givenName) : nil)
+            if state.rules.keepsEntryRecords, let former, new.changesOnlyDetails(of: former) {
+                keepPointerAbsent(of: new)
+            }
         }
         guard edit.records.isEmpty || state.rules.keepsEntriesWhole else {
             throw .levelUnsupported(.someMember)

@@ -120,6 +120,14 @@ struct EditPlan {
         setData([name.wire], at: pointer)
     }
 
+    /// Takes back the PTR record that the plan would add for a stored entry which has none.
+    mutating func keepPointerAbsent(of entry: OwnEntry) {
+        guard state.entries.all[entry.address] != nil, let pointer = pointerKey(of: entry),
+            state.zones.statics.sets[pointer] == nil
+        else { return }
+        records[pointer] = nil
+    }
+
     /// The PTR records that give an entry's address its name, also outside the zones.
     func pointers(of entry: OwnEntry) -> [RecordSetKey] {
         guard let name = entry.name else { return [] }

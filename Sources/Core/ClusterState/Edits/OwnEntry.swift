@@ -51,6 +51,12 @@ package struct OwnEntry: Hashable, Sendable {
         return (names ?? macs) == true && macs != false
     }
 
+    /// Whether it differs from `former`, but not in its address, name or reverse name.
+    func changesOnlyDetails(of former: OwnEntry) -> Bool {
+        (address, name, reverseName) == (former.address, former.name, former.reverseName)
+            && (note, mac, link, aliases) != (former.note, former.mac, former.link, former.aliases)
+    }
+
     /// Its name, aliases, MAC address, link and note in quotes, as far as it has them.
     package var phrases: [String] {
         let quoted = note.isEmpty ? nil : "\"\(note)\""
