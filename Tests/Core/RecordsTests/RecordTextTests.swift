@@ -39,6 +39,10 @@ import Testing
             "DS", "1 ECDSAP256SHA256 1 \(String(repeating: "0f", count: 20))",
             "1 13 1 \(String(repeating: "0f", count: 20))"
         ),
+        (
+            "DS", "1 13 SHA-256 \(String(repeating: "0f", count: 32))",
+            "1 13 2 \(String(repeating: "0f", count: 32))"
+        ),
         ("CERT", "PKIX 1 RSASHA256 AQNR", "1 1 8 AQNR"), ("KEY", "256 3 8 AQN R", "256 3 8 AQNR"),
         ("OPENPGPKEY", "AQ==", nil), ("DHCID", "AAE=", nil), ("MINFO", "a. b.", nil),
         ("NID", "10 0014:4fff:ff20:ee64", nil),

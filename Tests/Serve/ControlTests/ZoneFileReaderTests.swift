@@ -39,6 +39,12 @@ import Testing
                 """)
     }
 
+    @Test func aQuotedNameMayHaveSpacesAndSemicolons() throws {
+        try write("$INCLUDE \"my  hosts;2\" sub ; x\n", "zones/main")
+        try write("a A 192.0.2.1", "zones/my  hosts;2")
+        #expect(try read("zones/main") == "$FILE \"my  hosts;2\" sub\na A 192.0.2.1\n$ENDFILE\n")
+    }
+
     /// BIND starts from the folder of its configuration, which is one above.
     @Test func aFileIsFoundFromTheFolderAbove() throws {
         try write("$INCLUDE zones/parts/a.inc\n$INCLUDE b.inc", "zones/main")

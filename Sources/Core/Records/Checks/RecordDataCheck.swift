@@ -45,7 +45,7 @@ struct RecordDataCheck {
 
     private mutating func check(_ part: RecordForm.Part) throws(RecordFault) {
         switch part {
-        case .octet, .algorithm, .scheme: try fields.octets(1)
+        case .octet, .algorithm, .digestType, .scheme: try fields.octets(1)
         case .short, .certificate, .type: try fields.octets(2)
         case .long, .period, .ipv4: try fields.octets(4)
         case .groups: try fields.octets(8)

@@ -7,6 +7,10 @@ enum KeyMnemonics {
         "ECC-GOST": 12, "ECDSAP256SHA256": 13, "ECDSAP384SHA384": 14, "ED25519": 15, "ED448": 16,
         "INDIRECT": 252, "PRIVATEDNS": 253, "PRIVATEOID": 254,
     ]
+    /// The digest types of DS records, as BIND spells them.
+    static let digestTypes: [String: UInt8] = [
+        "SHA-1": 1, "SHA1": 1, "SHA-256": 2, "SHA256": 2, "GOST": 3, "SHA-384": 4, "SHA384": 4,
+    ]
     /// The length of a DS digest in bytes, keyed by digest type (RFC 4034 section 5.1.4, RFC 4509,
     /// RFC 6605).
     static let digestOctets: [UInt8: Int] = [1: 20, 2: 32, 3: 32, 4: 48]

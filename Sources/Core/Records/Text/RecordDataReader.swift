@@ -47,6 +47,7 @@ struct RecordDataReader {
         case .digest: try readDigest()
         case .base64: data += try base64()
         case .algorithm: append(try mnemonic(KeyMnemonics.algorithms) as UInt8)
+        case .digestType: append(try mnemonic(KeyMnemonics.digestTypes) as UInt8)
         case .certificate: append(try mnemonic(KeyMnemonics.certificates) as UInt16)
         case .types: data += TypeBitmap.octets(of: Set(try rest().map(Self.type)).sorted())
         case .type: append(try Self.type(try next("a record type")).rawValue)

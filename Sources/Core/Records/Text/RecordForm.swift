@@ -41,8 +41,8 @@ struct RecordForm: Sendable {
         case digits, dottedDigits, digest
         /// Octets to the end in base64.
         case base64
-        /// The algorithm of a key, the type of a certificate.
-        case algorithm, certificate
+        /// The algorithm of a key, the type of its digest, the type of a certificate.
+        case algorithm, digestType, certificate
         /// A bitmap of record types (RFC 4034 section 4.1.2), and a single one.
         case types, type
         /// The scheme of a notification (RFC 9859 section 2).
@@ -124,9 +124,10 @@ extension RecordForm {
 
     /// Keys and certificates, their digests, and what a zone tells its parent.
     private static let keys = [
-        RecordForm(43, "DS", [.short, .algorithm, .octet, .digest], "60485 13 2 D4B7..."),
-        RecordForm(32_769, "DLV", [.short, .algorithm, .octet, .digest], "60485 13 2 D4B7..."),
-        RecordForm(32_768, "TA", [.short, .algorithm, .octet, .digest], "60485 13 2 D4B7..."),
+        RecordForm(43, "DS", [.short, .algorithm, .digestType, .digest], "60485 13 2 D4B7..."),
+        RecordForm(
+            32_769, "DLV", [.short, .algorithm, .digestType, .digest], "60485 13 2 D4B7..."),
+        RecordForm(32_768, "TA", [.short, .algorithm, .digestType, .digest], "60485 13 2 D4B7..."),
         RecordForm(44, "SSHFP", [.octet, .octet, .digits], "4 2 123456789abcdef6..."),
         RecordForm(52, "TLSA", [.octet, .octet, .octet, .digits], "3 1 1 d2abde240d7c..."),
         RecordForm(53, "SMIMEA", [.octet, .octet, .octet, .digits], "3 0 1 d2abde240d7c..."),

@@ -48,7 +48,7 @@ package struct RecordText {
 
     private mutating func text(of part: RecordForm.Part) -> String? {
         switch part {
-        case .octet, .algorithm, .scheme: number(octets: 1)
+        case .octet, .algorithm, .digestType, .scheme: number(octets: 1)
         case .short, .certificate: number(octets: 2)
         case .long, .period: number(octets: 4)
         case .name: name()

@@ -84,9 +84,19 @@ package struct ZoneFileReader {
     private static func inclusion(_ line: ArraySlice<UInt8>) -> [String]? {
         let head = String(decoding: line.prefix(directive.utf8.count), as: UTF8.self)
         guard head.uppercased() == directive else { return nil }
-        let text = line.dropFirst(directive.utf8.count).prefix { $0 != UInt8(ascii: ";") }
-        let words = String(decoding: text, as: UTF8.self).split(whereSeparator: \.isWhitespace)
-        return words.isEmpty ? nil : words.map(String.init)
+        var words = [""]
+        var isQuoted = false
+        for character in String(decoding: line.dropFirst(directive.utf8.count), as: UTF8.self) {
+            if character.isNewline || (character == ";" && !isQuoted) { break }
+            if character == "\"" { isQuoted.toggle() }
+            if character.isWhitespace, !isQuoted {
+                words.append("")
+            } else {
+                words[words.count - 1].append(character)
+            }
+        }
+        words.removeAll(where: \.isEmpty)
+        return words.isEmpty ? nil : words
     }
 
     // MARK: Files
