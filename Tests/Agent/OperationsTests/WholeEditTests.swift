@@ -112,7 +112,7 @@ import Testing
         _ = try await control.records.remove(RecordRemoveRequest(name: "10.0.0.30", type: "PTR"))
         var request = EntryRequest(address: "printer")
         request.note = "by the door"
-        _ = try await control.entries.set(request)
+        for _ in 1...2 { _ = try await control.entries.set(request) }
         #expect(try await records("30.0.0.10.in-addr.arpa.").isEmpty)
         request.name = "printer"
         _ = try await control.entries.set(request)

@@ -229,8 +229,11 @@ struct EntryOperations: Sendable {
         over placeholder: Placeholder? = nil, in state: ReplicatedState
     ) throws(ControlError) -> PlannedEdit<EditAnswer> {
         let former = change.former.flatMap(state.editableEntry)
-        // Written as it is, an entry would stop waiting for a record that leads elsewhere.
-        let isRepeat = former?.name == nil && change.new == former && request.name == nil
+        // Written as it is, an entry would stop waiting for a record that leads elsewhere, or get
+        // back a PTR record that was removed.
+        let isStored = state.rules.keepsEntryRecords && change.former.flatMap(state.ownEntry) != nil
+        let isRepeat =
+            (former?.name == nil || isStored) && change.new == former && request.name == nil
         let changes = isRepeat ? [] : [change, placeholder?.removal].compactMap(\.self)
         let edit = EntryEdit(changes, replaces: request.replace, claim: claim).expecting(state)
         return try PlannedEdit(.entries(edit), in: state) { answer, state in
