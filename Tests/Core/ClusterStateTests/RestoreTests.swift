@@ -117,6 +117,24 @@ import Zones
         #expect(state.isApproved(ipamServer: "netbox"))
     }
 
+    @Test func aClaimStaysWhosePoolSpansTwoOfTheBackup() throws {
+        let key = ClaimKey.mac(try #require(MACAddress(bits: 0x5254_0000_0001)))
+        let lost = try StateUnderTest()
+        func claim(in subnet: String, of state: inout ReplicatedState) throws {
+            let pool = ClaimPool(try #require(CIDR(subnet)))
+            let address = try #require(IPAddress(subnet.replacing(/0\/\d+/, with: "50")))
+            let reservation = Reservation(pool: pool, key: key, address: address, requester: "x")
+            _ = try state.apply(Command(.reserveAddress(reservation), atSeconds: lost.time))
+        }
+        var backup = lost.state
+        try claim(in: "10.0.1.0/24", of: &backup)
+        try claim(in: "10.0.2.0/24", of: &backup)
+        var state = try newCluster(atSeconds: lost.time)
+        try claim(in: "10.0.0.0/16", of: &state)
+        try restore(backup, into: &state)
+        #expect(state.claims.map(\.address.description).contains("10.0.0.50"))
+    }
+
     /// There are many keys, since their claims are carried over in no fixed order.
     @Test func bothClaimsOfAKeyInOverlappingPoolsStay() throws {
         let lost = try StateUnderTest()

@@ -214,9 +214,12 @@ extension ReplicatedState {
         }
         // All are chosen before any is added, since their order differs from host to host.
         let kept = present.claims.filter { claim in
+            guard let known = self.claim(of: claim.key, in: claim.pool) else { return true }
+            if present.rules.restoresOverlappingClaims, known.address != claim.address {
+                return true
+            }
             // An offer does not take back what was confirmed.
-            let known = self.claim(of: claim.key, in: claim.pool)
-            return known == nil || known?.expiresAtSeconds != nil
+            return known.expiresAtSeconds != nil
         }
         for claim in kept { claimTable.put(claim) }
         let ended = present.endedClaims.claims.values.filter { claim(on: $0.scopedAddress) == nil }
