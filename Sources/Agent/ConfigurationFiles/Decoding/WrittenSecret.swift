@@ -34,20 +34,30 @@ extension WrittenSecret {
     /// Extracts the secret from pasted text. If that has several TSIG keys, `owner` names the one
     /// to use.
     init(_ written: String, form: Form, of owner: String? = nil) {
-        let lines = written.split(whereSeparator: \.isNewline).map {
-            String($0).withoutBlanksAround
-        }
-        .filter { !$0.isEmpty }
-        let uncommented = lines.filter { !$0.hasPrefix("#") && !$0.hasPrefix("//") }
-        let text = (uncommented.isEmpty ? lines : uncommented).joined(separator: "\n")
+        // A file with nothing but comments is read with them.
+        let text =
+            Self.withoutCommentLines(written) ?? Self.lines(of: written).joined(separator: "\n")
         switch form {
         case .proxmoxToken: self = Self.token(text)
         case .apiKey(let names): self = Self(text: Self.apiKey(text, names))
         case .password: self = Self(text: Self.apiKey(text, []))
         case .signingKey:
-            self = Self.signingKey(Self.withoutBlockComments(text), of: owner)
+            let live = Self.withoutCommentLines(Self.withoutBlockComments(written))
+            self = Self.signingKey(live ?? text, of: owner)
             self.text = self.text.paddedBase64
         }
+    }
+
+    /// The lines that are not empty, without blanks around them.
+    private static func lines(of text: String) -> [String] {
+        text.split(whereSeparator: \.isNewline).map { String($0).withoutBlanksAround }
+            .filter { !$0.isEmpty }
+    }
+
+    /// The lines that are no comments; `nil` if there are none.
+    private static func withoutCommentLines(_ text: String) -> String? {
+        let kept = lines(of: text).filter { !$0.hasPrefix("#") && !$0.hasPrefix("//") }
+        return kept.isEmpty ? nil : kept.joined(separator: "\n")
     }
 
     // MARK: Tokens
@@ -95,18 +105,23 @@ extension WrittenSecret {
     private static func withoutBlockComments(_ text: String) -> String {
         var kept = ""
         var rest = text[...]
-        while let start = rest.firstRange(of: "/*"),
-            let end = rest[start.upperBound...].firstRange(of: "*/")
-        {
-            kept += rest[..<start.lowerBound]
-            // Inside a word it is part of a path, as in NSD's "conf.d/*.conf".
-            let isComment = kept.last.map { $0.isWhitespace || ";{}".contains($0) } ?? true
-            kept += isComment ? " " : "/*"
-            rest = rest[(isComment ? end : start).upperBound...]
+        while let next = rest.first {
+            // Inside a word, these signs belong to base64, or to a path such as "conf.d/*.conf".
+            let startsWord = kept.last.map { $0.isWhitespace || ";{}".contains($0) } ?? true
+            if startsWord, next == "#" || rest.hasPrefix("//") {
+                let comment = rest.prefix { !$0.isNewline }
+                kept += comment
+                rest = rest[comment.endIndex...]
+            } else if startsWord || kept.last == "\"", rest.hasPrefix("/*"),
+                let end = rest.dropFirst(2).firstRange(of: "*/")
+            {
+                kept += " "
+                rest = rest[end.upperBound...]
+            } else {
+                kept.append(rest.removeFirst())
+            }
         }
-        kept = (kept + rest).withoutBlanksAround
-        // A file with nothing but a comment was read before, and still is.
-        return kept.allSatisfy(\.isWhitespace) ? text : kept
+        return kept
     }
 
     /// Extracts a TSIG key from any supported format, preferring the key named `owner`.
