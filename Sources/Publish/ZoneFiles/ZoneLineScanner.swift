@@ -65,20 +65,28 @@ struct ZoneLineScanner {
     mutating func next() -> Line? {
         while position < octets.count {
             var entry = Entry(number: number)
-            entry.isIndented = isAtIndent
+            let start = position
             read(&entry)
+            entry.isIndented = isIndent(at: start, before: entry.words)
             if entry.failure != nil || !entry.words.isEmpty { return entry.line }
         }
         return nil
     }
 
-    /// Whether the line that starts here is indented. Web pages indent with several no-break
-    /// spaces; a single one has strayed before an owner's name.
-    private var isAtIndent: Bool {
-        let line = octets[position...]
-        guard let first = Self.wideBlanks.first(where: line.starts(with:)) else { return false }
-        return first.count == 1
-            || Self.wideBlanks.contains(where: line.dropFirst(first.count).starts(with:))
+    /// Whether the entry that starts at an offset is indented. A no-break space from a web page may
+    /// also have strayed before an owner's name, so there the words decide.
+    private func isIndent(at start: Int, before words: [RecordWord]) -> Bool {
+        let line = octets[start...]
+        guard let blank = Self.wideBlanks.first(where: line.starts(with:)) else { return false }
+        guard blank.count > 1 else { return true }
+        guard let first = words.first?.text.uppercased() else { return false }
+        // A TTL and a class may stand before the type, and data follows it.
+        let head = words.dropFirst().dropLast().prefix(3).filter { !$0.isQuoted }
+        guard let type = head.compactMap({ RecordType(mnemonic: $0.text.uppercased()) }).first
+        else { return RecordType(mnemonic: first) != nil }
+        // A number is a TTL or a name: pages indent with several blanks.
+        let areSeveral = Self.wideBlanks.contains(where: line.dropFirst(blank.count).starts(with:))
+        return first == "IN" || first.allSatisfy(\.isNumber) && areSeveral && type != .ptr
     }
 
     /// Reads up to the end of an entry; after a failure, up to the end of its line.

@@ -159,6 +159,12 @@ import Testing
     /// BIND refuses these, but what they mean is clear.
     @Test(arguments: [
         ("10 A 192.0.2.1\n\u{A0}11 A 192.0.2.2", "2 11.example.com. 300 A 192.0.2.2"),
+        ("a A 192.0.2.1\n\u{A0}\u{A0}10 PTR a.b.", "2 10.example.com. 300 PTR a.b."),
+        ("a A 192.0.2.1\n\u{A0}\u{A0}txt TXT \"x\"", "2 txt.example.com. 300 TXT \"x\""),
+        ("\u{A0}\u{A0}$TTL 60\n\u{A0}\u{A0}b IN A 192.0.2.1", "2 b.example.com. 60 A 192.0.2.1"),
+        ("a A 192.0.2.1\n\u{A0}IN AAAA 2001:db8::1", "2 a.example.com. 300 AAAA 2001:db8::1"),
+        ("a A 192.0.2.1\n\u{A0}MX 10 mx", "2 a.example.com. 300 MX 10 mx.example.com."),
+        ("a TXT x\n\u{A0}\u{A0}60 A 192.0.2.1", "2 a.example.com. 60 A 192.0.2.1"),
         ("$GENERATE 1-1 ${0,2,n}.0 A 192.0.2.$", "1 1.0.example.com. 300 A 192.0.2.1"),
         ("$GENERATE 1-1 ${0,4,n} A 192.0.2.$", "1 1.0.example.com. 300 A 192.0.2.1"),
         (#"$GENERATE 1-1 h$ TXT "19\"""#, #"1 h1.example.com. 300 TXT "19\"""#),
