@@ -77,6 +77,7 @@ SCENARIOS = [
     cluster("cluster_looking", seconds=70),
     cluster("cluster_night", seconds=110),
     script("cluster_owner", "--hosts 3 roll_back renumber_all split_off recover", seconds=150),
+    script("cluster_owner-moved", "--hosts 2 --seeds 1-4 recover remove_after_move", tiers=LONG),
     script("cluster_owner-seeds", "--seeds 1-40", tiers=LONG, seconds=1800),
     cluster("cluster_removal", seconds=50),
     cluster("cluster_return", expect=counts("members", 3)),

@@ -35,8 +35,11 @@ package final class RemovalWatch: Sendable {
         /// The present members of the cluster that removed this node.
         var successors: [JoinReply.Contact] = []
         var returned = ReturnedHosts()
-        var network: (cluster: ClusterID, peers: PeerNetwork)?
+        var network: (cluster: ClusterID, peers: PeerNetwork, members: Members)?
     }
+
+    /// Lists the members at their latest addresses.
+    typealias Members = @Sendable () async -> [JoinReply.Contact]
 
     /// Opens when the first poll of the other members has finished or timed out.
     let firstRound = Latch()
@@ -79,8 +82,8 @@ package final class RemovalWatch: Sendable {
     package var returnedHosts: [ReturnedHost] { state.withLock { $0.returned.hosts(at: .now) } }
 
     /// Asks other nodes over this network from now on.
-    func attach(_ network: PeerNetwork, of cluster: ClusterID) {
-        state.withLock { $0.network = (cluster, network) }
+    func attach(_ network: PeerNetwork, of cluster: ClusterID, members: @escaping Members) {
+        state.withLock { $0.network = (cluster, network, members) }
     }
 
     // MARK: Asking
@@ -136,8 +139,7 @@ package final class RemovalWatch: Sendable {
         // A host that left by itself has no news for anybody.
         guard let network, removal == nil || removal?.toldBy != nil || isOldCopy else { return [] }
         let own = identity.replica.number
-        let cluster = network.cluster
-        var contacts = await stateStore.read { JoinReply.everybody($0, in: cluster) }
+        var contacts = await network.members()
         if contacts.count == 1, withLost || removal != nil { contacts += lost.map(\.contact) }
         if contacts.count == 1, !firstRound.isOpen { contacts += await enrolledStrangers() }
         contacts += [removal?.teller].compactMap(\.self)

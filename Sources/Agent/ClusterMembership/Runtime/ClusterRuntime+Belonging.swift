@@ -142,7 +142,7 @@ extension ClusterRuntime {
     /// The nodes that may know whether this one is a member: those in its state, those of its
     /// enrolment, and those that `pipam reset` found.
     private func candidates(_ view: ClusterView) async -> [JoinReply.Contact] {
-        let members = await stateStore.read { JoinReply.everybody($0, in: view.cluster) }
+        let members = await memberContacts(in: view.cluster)
         var seen: Set = [identity.uri(in: view.cluster)]
         let addresses = KnownAddresses(configuration)
         let found = roster.current.members.map {

@@ -29,7 +29,9 @@ extension ClusterRuntime {
             logger: logger)
         handle.attach(host)
         split.attach(network, handlers)
-        removals.attach(network, of: view.cluster)
+        removals.attach(network, of: view.cluster) { [weak self] in
+            await self?.memberContacts(in: view.cluster) ?? []
+        }
         return Membership(cluster: view.cluster, name: view.name, network: network, host: host)
     }
 

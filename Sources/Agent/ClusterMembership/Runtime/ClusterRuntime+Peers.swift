@@ -59,6 +59,12 @@ extension ClusterRuntime {
         current.network.update(peers: peers + reported)
     }
 
+    /// The members in the state, also at the addresses that no leader has recorded yet.
+    func memberContacts(in cluster: ClusterID) async -> [JoinReply.Contact] {
+        let contacts = await stateStore.read { JoinReply.everybody($0, in: cluster) }
+        return movedMembers.withLock { $0.apply(to: contacts) }
+    }
+
     /// Connects to a member at the addresses that it reported, while no leader can record them.
     func reach(_ replica: ReplicaID, at addresses: [String]) async {
         guard let cluster = current?.cluster,

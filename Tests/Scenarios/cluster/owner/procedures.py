@@ -111,6 +111,17 @@ def renumber_all(site: Site) -> None:
     site.proxmox.set_quorum(True)
 
 
+@procedure(least=2, most=3)
+def remove_after_move(site: Site) -> None:
+    """A running host is removed before the cluster has recorded the other's new address."""
+    host = site.leader()
+    other = site.any_host(besides=host)
+    renumber(site, [other])
+    site.type(host, f"pipamctl cluster transfer {other}")
+    site.type(other, f"pipamctl cluster remove {host}")
+    site.follow_remedy(host, "host_removed")
+
+
 @procedure(least=2)
 def split_off(site: Site) -> None:
     host = site.any_host()

@@ -7,7 +7,7 @@ import re
 from problem_hosts import Host
 from problem_lab import ANEW, DOMAIN, SETUP, TIMERS, UNITS, Lab, shown
 from rig.barrier import settled
-from rig.errors import NotYet
+from rig.errors import NotYet, Refused
 from rig.waiting import has_become, wait
 
 # The manual's table: of so many hosts, how many vote and how many may fail.
@@ -51,7 +51,19 @@ class Site:
     def type(self, host: Host, command: str) -> str:
         """Types a command, and again as long as it says that it cannot be done just now."""
         print(f"    {host}# {command}", flush=True)
-        return wait(f"{host}# {command}", lambda: [host.type(command)])[0]
+        refusals = set()
+
+        def attempt() -> list[str]:
+            try:
+                return [host.type(command)]
+            except Refused as refusal:
+                # The first one may be the cause of all later ones.
+                if str(refusal) not in refusals:
+                    print(f"      refused: {refusal}", flush=True)
+                refusals.add(str(refusal))
+                raise
+
+        return wait(f"{host}# {command}", attempt)[0]
 
     def each(self, command: str, hosts: list[Host]) -> None:
         for host in self.chance.sample(hosts, len(hosts)):
