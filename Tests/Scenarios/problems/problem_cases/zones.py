@@ -8,11 +8,16 @@ from problem_mail import Mailbox
 from rig.waiting import wait
 
 
+def whole_snapshots(host):
+    """A snapshot's descriptor is written last."""
+    return {path.with_suffix('.state') for path in host.state.glob('log/snapshots/*.descriptor')}
+
+
 def falsify(lab, host, change=cluster_runbook.change_address):
     """Changes a record in the snapshot that the agent writes when it stops. It writes one only
     if its log would take a while to apply, so a large zone is imported, as often as it takes."""
     lab.change(host, 'www')
-    earlier = set(host.state.glob('log/snapshots/*.state'))
+    earlier = whole_snapshots(host)
     for turn in range(10):
         host.run('(echo "@ 300 IN SOA ns hostmaster 1 3600 600 86400 300"; '
                  'echo "@ 300 IN NS ns.example.net."; '
@@ -20,7 +25,7 @@ def falsify(lab, host, change=cluster_runbook.change_address):
         wait('the ballast is imported', lambda: host.run(
             'pipamctl zone import /run/ballast.zone --zone ballast.test --replace --yes'))
         host.run('systemctl stop pipam')
-        written = set(host.state.glob('log/snapshots/*.state')) - earlier
+        written = whole_snapshots(host) - earlier
         if written:
             cluster_runbook.falsify(max(written), change)
         host.run('systemctl start pipam')
@@ -69,7 +74,8 @@ def miscount_signatures(record):
     """Raises the count of publications in a signed zone's record, so later ones are refused."""
     if not record.startswith(b'\xf2\x01'):
         return record
-    return re.sub(rb'(?s)\x28.\x30\x01$', b'\x28\x7f\x30\x01', record)
+    # Field 5 is the count. Field 6 follows it, and then field 7 or the end.
+    return re.sub(rb'(?s)\x28.(?=\x30\x01(\x3a|$))', b'\x28\x7f', record)
 
 
 @case('zones_not_served', 'states_differ', bare=True, slow=True)
