@@ -199,6 +199,12 @@ class Lab:
         self.leader.run(f'{SETUP} --no-web --no-listen-to-guests')
         self.await_health()
 
+    def await_token(self):
+        """Waits until every host asks Proxmox's API. Others read setup's token seconds later."""
+        for host in self.hosts:
+            wait(f'{host} has the token', lambda host=host: any(
+                source['name'] == 'proxmox' for source in host.get('/v1/status')['sources']))
+
     def lead(self, host=None):
         """Makes a host the leader."""
         host = host or self.leader

@@ -52,6 +52,7 @@ def run_inside(cases, options):
         if not cases[0].is_bare:
             lab.start()
             lab.set_up()
+            lab.await_token()
         for case in cases:
             begun, lab.ended = time.monotonic(), set()
             case.function(lab)
