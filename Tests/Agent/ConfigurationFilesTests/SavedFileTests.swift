@@ -129,6 +129,14 @@ import Testing
             "nameserver.keys.a.secret = \"/* \(key("AAAA"))\\n# old */\\n\(key("BBBB"))\"",
             "nameserver.keys.a.secret = \"\(key("BBBB"))\""
         ),
+        (
+            "nameserver.keys.a.secret = \"options { }; // \(key("AAAA"))\\n\(key("BBBB"))\"",
+            "nameserver.keys.a.secret = \"\(key("BBBB"))\""
+        ),
+        (
+            #"nameserver.keys.a.secret = "include \"/*.conf\"; \#(key("BBBB")) /* new */""#,
+            "nameserver.keys.a.secret = \"\(key("BBBB"))\""
+        ),
         ("nameserver.cookies = No", "nameserver.cookies = false"),
         ("nameserver.cookies = False;", "nameserver.cookies = false"),
         ("log.level = \u{201C}debug\u{201D}", "log.level = \"debug\""),

@@ -42,7 +42,7 @@ extension WrittenSecret {
         case .apiKey(let names): self = Self(text: Self.apiKey(text, names))
         case .password: self = Self(text: Self.apiKey(text, []))
         case .signingKey:
-            let live = Self.withoutCommentLines(Self.withoutBlockComments(written))
+            let live = Self.withoutCommentLines(Self.withoutBINDComments(written))
             self = Self.signingKey(live ?? text, of: owner)
             self.text = self.text.paddedBase64
         }
@@ -101,18 +101,26 @@ extension WrittenSecret {
 
     // MARK: Keys
 
-    /// Removes BIND's `/* ... */`, in which a former key may stand. Base64 has no asterisk.
-    private static func withoutBlockComments(_ text: String) -> String {
+    /// Removes BIND's comments, in which a former key may stand.
+    private static func withoutBINDComments(_ text: String) -> String {
         var kept = ""
         var rest = text[...]
+        let isOfBIND = text.contains("{")
         while let next = rest.first {
             // Inside a word, these signs belong to base64, or to a path such as "conf.d/*.conf".
-            let startsWord = kept.last.map { $0.isWhitespace || ";{}".contains($0) } ?? true
-            if startsWord, next == "#" || rest.hasPrefix("//") {
-                let comment = rest.prefix { !$0.isNewline }
-                kept += comment
-                rest = rest[comment.endIndex...]
-            } else if startsWord || kept.last == "\"", rest.hasPrefix("/*"),
+            let startsWord = kept.last.map { $0.isWhitespace || ";{}\"".contains($0) } ?? true
+            if next == "\"",
+                let end = rest.dropFirst().firstIndex(where: { $0 == "\"" || $0.isNewline })
+            {
+                kept += rest[...end]
+                rest = rest[end...].dropFirst()
+            } else if startsWord, next == "#" || rest.hasPrefix("//") {
+                let line = rest.prefix { !$0.isNewline }
+                // Elsewhere than between statements, base64 may begin with two slashes.
+                let previous = kept.last { !$0.isWhitespace } ?? " "
+                if !isOfBIND || !";{}".contains(previous) { kept += line }
+                rest = rest[line.endIndex...]
+            } else if startsWord, rest.hasPrefix("/*"),
                 let end = rest.dropFirst(2).firstRange(of: "*/")
             {
                 kept += " "
