@@ -11,6 +11,8 @@ struct ZoneLineScanner {
         let number: Int
         /// Whether the entry begins with white space, and so inherits the previous owner.
         let isIndented: Bool
+        /// Whether it begins with a no-break space, which may or may not be an indent.
+        let followsNoBreakSpace: Bool
         /// At least one, unless there is a failure.
         let words: [RecordWord]
         /// The IDNA (ASCII) form of each non-ASCII word that has one, keyed by the word's text.
@@ -65,28 +67,23 @@ struct ZoneLineScanner {
     mutating func next() -> Line? {
         while position < octets.count {
             var entry = Entry(number: number)
-            let start = position
+            let blank = Self.wideBlanks.first(where: octets[position...].starts(with:)) ?? []
             read(&entry)
-            entry.isIndented = isIndent(at: start, before: entry.words)
+            entry.followsNoBreakSpace = blank.count > 1
+            entry.isIndented = blank.count > 1 ? Self.lacksOwner(entry.words) : !blank.isEmpty
             if entry.failure != nil || !entry.words.isEmpty { return entry.line }
         }
         return nil
     }
 
-    /// Whether the entry that starts at an offset is indented. A no-break space from a web page may
-    /// also have strayed before an owner's name, so there the words decide.
-    private func isIndent(at start: Int, before words: [RecordWord]) -> Bool {
-        let line = octets[start...]
-        guard let blank = Self.wideBlanks.first(where: line.starts(with:)) else { return false }
-        guard blank.count > 1 else { return true }
-        guard let first = words.first?.text.uppercased() else { return false }
+    /// Whether words behind a no-break space lack an owner. Web pages indent with such spaces, but
+    /// one may also have strayed before a name. A number counts as a name.
+    private static func lacksOwner(_ words: [RecordWord]) -> Bool {
+        guard let first = words.first?.text else { return false }
+        let isType = { (text: String) in RecordType(mnemonic: text.uppercased()) != nil }
         // A TTL and a class may stand before the type, and data follows it.
-        let head = words.dropFirst().dropLast().prefix(3).filter { !$0.isQuoted }
-        guard let type = head.compactMap({ RecordType(mnemonic: $0.text.uppercased()) }).first
-        else { return RecordType(mnemonic: first) != nil }
-        // A number is a TTL or a name: pages indent with several blanks.
-        let areSeveral = Self.wideBlanks.contains(where: line.dropFirst(blank.count).starts(with:))
-        return first == "IN" || first.allSatisfy(\.isNumber) && areSeveral && type != .ptr
+        let head = words.dropFirst().dropLast().prefix(3)
+        return head.contains { !$0.isQuoted && isType($0.text) } ? first == "IN" : isType(first)
     }
 
     /// Reads up to the end of an entry; after a failure, up to the end of its line.
@@ -191,6 +188,7 @@ extension ZoneLineScanner {
     private struct Entry {
         let number: Int
         var isIndented = false
+        var followsNoBreakSpace = false
         var hasComment = false
         var isCutShort = false
         /// The number of open parentheses.
@@ -214,8 +212,9 @@ extension ZoneLineScanner {
 
         var line: Line {
             Line(
-                number: number, isIndented: isIndented, words: words, names: names,
-                hasComment: hasComment, isCutShort: isCutShort, failure: failure)
+                number: number, isIndented: isIndented, followsNoBreakSpace: followsNoBreakSpace,
+                words: words, names: names, hasComment: hasComment, isCutShort: isCutShort,
+                failure: failure)
         }
 
         /// Adds an octet to the current word. Tabs and non-ASCII octets become decimal escapes;

@@ -172,6 +172,11 @@ extension ZoneTextContext {
             let name = self.name(word, of: line)
             self.owner = try DomainName(written: name.text, in: origin)
             if name != word { warnOnce(name.text, for: word, at: line, in: &text) }
+            if line.followsNoBreakSpace, word.text.first?.isNumber == true {
+                warn(
+                    "\(word.text) is read as a name; if it is a TTL, indent with plain spaces",
+                    at: line, in: &text)
+            }
         }
         guard let owner else {
             throw ZoneTextError("the first record has no name; @ is the zone itself")

@@ -164,7 +164,8 @@ import Testing
         ("\u{A0}\u{A0}$TTL 60\n\u{A0}\u{A0}b IN A 192.0.2.1", "2 b.example.com. 60 A 192.0.2.1"),
         ("a A 192.0.2.1\n\u{A0}IN AAAA 2001:db8::1", "2 a.example.com. 300 AAAA 2001:db8::1"),
         ("a A 192.0.2.1\n\u{A0}MX 10 mx", "2 a.example.com. 300 MX 10 mx.example.com."),
-        ("a TXT x\n\u{A0}\u{A0}60 A 192.0.2.1", "2 a.example.com. 60 A 192.0.2.1"),
+        ("9 NS a.b.\n\u{A0}\u{A0}10 NS c.d.", "2 10.example.com. 300 NS c.d."),
+        ("a TXT x\n\u{A0}in IN A 192.0.2.1", "2 in.example.com. 300 A 192.0.2.1"),
         ("$GENERATE 1-1 ${0,2,n}.0 A 192.0.2.$", "1 1.0.example.com. 300 A 192.0.2.1"),
         ("$GENERATE 1-1 ${0,4,n} A 192.0.2.$", "1 1.0.example.com. 300 A 192.0.2.1"),
         (#"$GENERATE 1-1 h$ TXT "19\"""#, #"1 h1.example.com. 300 TXT "19\"""#),
@@ -298,6 +299,12 @@ import Testing
                 "2 a.example.com. 60 A 192.0.2.1", "3 b.example.com. 60 TXT \"v=DKIM1\"",
                 "6 c.example.com. 60 TXT \"v=DKIM1; k=rsa\"",
             ])
+    }
+
+    @Test func aNumberBehindANoBreakSpaceIsANameWithAWarning() {
+        let text = read("a A 192.0.2.1\n\u{A0}\u{A0}60 IN A 192.0.2.2")
+        #expect(lines(text).last == "2 60.example.com. 300 A 192.0.2.2")
+        #expect(text.warnings.contains { $0.line == 2 && $0.reason.hasPrefix("60 is read as") })
     }
 
     @Test func octetsBetweenQuotesStayWhatTheyAre() {
