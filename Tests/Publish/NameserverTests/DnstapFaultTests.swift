@@ -26,6 +26,7 @@ import Testing
 
     @Test func aReaderMayComeLate() async throws {
         let place = try DnstapPlace()
+        let last = Mutex<DnstapReader?>(nil)
         try await serve(place, exampleStore()) { endpoint, server in
             try ask(endpoint, times: 3)
             try await eventually { server.dnstap?.lost == 6 }
@@ -35,8 +36,10 @@ import Testing
             #expect(server.dnstap?.problem == nil)
             try ask(endpoint, name: "mail")
             try await eventually { server.dnstap?.written == 2 }
-            #expect(try reader.lines().map(\.question) == ["mail.example.com/IN/A"].twice)
+            last.withLock { $0 = reader }
         }
+        let lines = try #require(last.withLock { $0 }).lines()
+        #expect(lines.map(\.question) == ["mail.example.com/IN/A"].twice)
     }
 
     @Test func aReaderMayBeKilledAndComeBack() async throws {
@@ -97,6 +100,7 @@ import Testing
     @Test func aReaderThatStopsReadingHoldsNothingUp() async throws {
         let place = try DnstapPlace()
         let reader = try await place.reader()
+        let written = Mutex<UInt64?>(nil)
         try await serve(place, longTextZones()) { endpoint, server in
             try await eventually { server.dnstap?.isRead == true }
             reader.suspend()
@@ -118,10 +122,10 @@ import Testing
                 server.dnstap.map { $0.written + $0.lost } == UInt64(2 * asked + 20)
             }
             #expect(server.dnstap?.isRead == true)
-            let written = try #require(server.dnstap?.written)
-            // Messages are missing, but none is damaged.
-            #expect(try reader.lines().count == Int(written))
+            written.withLock { $0 = server.dnstap?.written }
         }
+        // Messages are missing, but none is damaged. The reader has all once the server has ended.
+        #expect(try UInt64(reader.lines().count) == written.withLock { $0 })
     }
 
     @Test func aReaderThatNeverReadsDoesNotKeepTheServer() async throws {
