@@ -37,10 +37,12 @@ enum PastedSecret {
             rest = rest.dropFirst(word.count)
             // In `name=value`, the sign is no padding.
             let isPadded = !padding.isEmpty && rest.first?.isLetterOrDigit != true
+            let hasSuffix =
+                rest.first == UInt8(ascii: ".") && rest.dropFirst().first?.isLetterOrDigit == true
+            // A word between two dots is part of a dotted key, and no file's name.
+            let isKeyPart = shown.last == UInt8(ascii: ".") && !digits.contains(UInt8(ascii: "/"))
             let isPath =
-                systemFolders.contains { digits.starts(with: $0.utf8) }
-                || rest.first == UInt8(ascii: ".")
-                    && rest.dropFirst().first?.isLetterOrDigit == true
+                systemFolders.contains { digits.starts(with: $0.utf8) } || hasSuffix && !isKeyPart
             let isSecret =
                 isPadded && digits.count >= leastPaddedDigits
                 || !isPath && digits.count >= leastUnpaddedDigits

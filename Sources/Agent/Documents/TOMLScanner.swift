@@ -176,6 +176,10 @@ struct TOMLScanner {
         }
         let text = String(decoding: bytes[start..<offset], as: UTF8.self)
         guard !text.isEmpty else { throw failure("a value is missing") }
+        // The key is not quoted: with `==` it may be a base64 secret on a line of its own.
+        if bytes[..<start].last == UInt8(ascii: "="), text.hasPrefix("=") {
+            throw failure("found ==; write key = value")
+        }
         let isNumber = !text.hasPrefix("_") && Int64(text.replacing("_", with: "")) != nil
         guard text == "true" || text == "false" || isNumber else {
             throw failure(

@@ -14,10 +14,10 @@ import Testing
         }
     }
 
-    /// Secrets of 16, 32, 24 and 48 octets, as `openssl rand -base64` has printed them.
+    /// Secrets of 16, 32, twice 24, and 48 octets, as `openssl rand -base64` has printed them.
     private static let keys = [
         "q0/kTz+1mWvXbn4PLe8yRg==", "/Hx3dLr0/9cVt2mQeZ7bKs+uYw5NfJ1oAiGpE8hD4Tk=",
-        "Zm3kQ8vT/r2LxW9bYc5HdN7sPa1GuE4j",
+        "Zm3kQ8vT/r2LxW9bYc5HdN7sPa1GuE4j", "Zm3kQ8vTxr2LxW9bYc5HdN7sPa1GuE4j",
         "u7Rk2VbN9xLq/T4mWc8ZsH1yPd6GfJ3aEo0iKt5+nBv7XrM2QwL9hYg4UzC8eD1S",
     ]
 
@@ -41,7 +41,7 @@ import Testing
     @Test(arguments: [
         "/etc/pipam/secrets/secondaries/ns1key2027", "keys/TransferKeyForSecondaryNameServers",
         "/var/lib/pipam/credentials/tsig/rfc2136/current", "/srv/k8s/site1/rack2/pve01/ns1/tsig",
-        "k8s/site1/rack2/pve01r2dc1/ns1/tsig2026.key",
+        "k8s/site1/rack2/pve01r2dc1/ns1/tsig2026.key", "pipam.d/transferkeyforsecondaries2026.key",
     ])
     func anOrdinaryPathIsQuoted(path: String) {
         #expect(message("nameserver.keys.lab.secret_file=\"\(path)\"", .toml).contains(path))
@@ -50,6 +50,9 @@ import Testing
     @Test(arguments: [
         ("proxmox.token_uuid=SECRETabc-12#x", "proxmox.token_uuid: found neither true nor false"),
         ("proxmox.token_uuid=12SECRET#x", "proxmox.token_uuid: found neither true nor false"),
+        ("proxmox.token_uuid = =SECRET", "proxmox.token_uuid: found neither true nor false"),
+        ("SECRETz1mWvXbn4PLe8yRg==", "found ==; write key = value"),
+        ("[nameserver.keys.lab]\nSECRETz1mWvXbn4PLe8yRg==\n", "found ==; write key = value"),
         ("proxmox.token_uuid=\"\\uSECRET\"", "a \\u escape is invalid"),
         ("proxmox.token_uuid=\"SECRET", "a string has no closing quote"),
         ("proxmox.token_uuid=[\"SECRET\"]", "proxmox.token_uuid: found another kind of value"),
