@@ -15,6 +15,7 @@ sys.dont_write_bytecode = True
 import page_lab  # noqa: E402
 from page_lab import container  # noqa: E402
 from page_tabs import tabs, two_tabs  # noqa: E402
+from page_uplinks import lost_uplinks  # noqa: E402
 from page_visit import CHANGING, LOOKING, MARKUP, Visit, expect_outcome, press, submit  # noqa: E402
 from playwright.sync_api import Page, expect  # noqa: E402
 from rig.waiting import DEADLINE, check, wait  # noqa: E402
@@ -454,6 +455,7 @@ def main() -> None:
         for job in (guests, devices, importing, updates, muting, resolver, new_guest, two_tabs):
             job(visit, page)
         proxied(visit, page)
+        lost_uplinks(visit, page)
         page.context.close()
         tabs(visit, ticket)
         reader(visit)
