@@ -335,7 +335,8 @@ package struct DerivationRules: Hashable, Sendable {
     /// naming an address leaves a zone's own record there, and a new note adds no PTR record.
     package var keepsEntryRecords: Bool { level >= Level.v080 }
 
-    /// A restore keeps a claim whose network spans several in which the backup has the same key.
+    /// A restore keeps a claim whose network spans several in which the backup has the same key,
+    /// and a confirmed claim of the backup whose address is on offer to its key in another pool.
     package var restoresOverlappingClaims: Bool { level >= Level.v080 }
 
     /// No zone is added at a name that keeps a CNAME record.

@@ -135,6 +135,25 @@ import Zones
         #expect(state.claims.map(\.address.description).contains("10.0.0.50"))
     }
 
+    @Test func anOfferInAnotherPoolLeavesAConfirmedClaim() throws {
+        let key = ClaimKey.mac(try #require(MACAddress(bits: 0x5254_0000_0001)))
+        let address = try #require(IPAddress("10.0.0.1"))
+        let narrow = ClaimPool(try #require(CIDR("10.0.0.0/24")))
+        var lost = try StateUnderTest()
+        try lost.apply(
+            .reserveAddress(Reservation(pool: narrow, key: key, address: address, requester: "x")))
+        var state = try newCluster(atSeconds: lost.time)
+        let wide = ClaimPool(try #require(CIDR("10.0.0.0/16")))
+        let offer = ClaimRequest(pool: wide, key: key, strategy: .sequential, isOffer: true)
+        _ = try state.apply(Command(.claim(offer), atSeconds: lost.time))
+        try #require(state.claims.map(\.address) == [address])
+        #expect(state.claimsDisplaced(in: lost.state).isEmpty)
+        try restore(lost.state, into: &state)
+        _ = try state.apply(Command(.advance, atSeconds: lost.time + offer.lifeSeconds + 1))
+        #expect(state.claims.map(\.pool) == [narrow])
+        #expect(state.claims.map(\.address) == [address])
+    }
+
     /// There are many keys, since their claims are carried over in no fixed order.
     @Test func bothClaimsOfAKeyInOverlappingPoolsStay() throws {
         let lost = try StateUnderTest()

@@ -48,12 +48,22 @@ extension ReplicatedState {
 
     /// The claims in a backup whose address or key this cluster has given out otherwise, sorted.
     package func claimsDisplaced(in backup: ReplicatedState) -> [Claim] {
-        let rivals = claims.flatMap { claim in
+        let rivals = claims.filter { !yields($0, to: backup) }.flatMap { claim in
             [backup.claim(on: claim.scopedAddress), backup.claim(of: claim.key, in: claim.pool)]
                 .compactMap(\.self)
                 .filter { ($0.pool, $0.key, $0.address) != (claim.pool, claim.key, claim.address) }
         }
         return Set(rivals).sorted { $0.scopedAddress < $1.scopedAddress }
+    }
+
+    /// Whether a claim is an open offer, and a backup has confirmed its address for the same key in
+    /// another pool. A restore then keeps the backup's claim, which does not expire.
+    private func yields(_ claim: Claim, to backup: ReplicatedState) -> Bool {
+        guard rules.restoresOverlappingClaims, claim.isOffer, claim.expiresAtSeconds != nil,
+            let confirmed = backup.claim(on: claim.scopedAddress)
+        else { return false }
+        return confirmed.key == claim.key && confirmed.pool != claim.pool
+            && confirmed.expiresAtSeconds == nil
     }
 
     /// What people have made in this cluster that a restore of the backup would leave as it is,
@@ -208,12 +218,13 @@ extension ReplicatedState {
     /// Carries the running cluster's claims, entries, reservations and provisioned records over
     /// into the restored state. They win over conflicting ones of the backup.
     private mutating func keepAddresses(of present: ReplicatedState) {
+        let staying = present.claims.filter { !present.yields($0, to: self) }
         for rival in present.claimsDisplaced(in: self) {
             claimTable.remove(rival.slot)
             endReservations(of: rival)
         }
         // All are chosen before any is added, since their order differs from host to host.
-        let kept = present.claims.filter { claim in
+        let kept = staying.filter { claim in
             guard let known = self.claim(of: claim.key, in: claim.pool) else { return true }
             if present.rules.restoresOverlappingClaims, known.address != claim.address {
                 return true
