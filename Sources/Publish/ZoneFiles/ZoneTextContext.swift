@@ -158,6 +158,11 @@ extension ZoneTextContext {
 // MARK: - Records
 
 extension ZoneTextContext {
+    private static func isTTLOrClass(_ word: RecordWord) -> Bool {
+        let text = word.text.uppercased()
+        return text == "IN" || TTLs.seconds(text) != nil
+    }
+
     private mutating func add(
         _ words: [RecordWord], of line: ZoneLineScanner.Line, into text: inout ZoneText
     ) throws(ZoneTextError) {
@@ -172,9 +177,9 @@ extension ZoneTextContext {
             let name = self.name(word, of: line)
             self.owner = try DomainName(written: name.text, in: origin)
             if name != word { warnOnce(name.text, for: word, at: line, in: &text) }
-            if line.followsNoBreakSpace, word.text.first?.isNumber == true {
+            if line.followsNoBreakSpace, word == line.words.first, Self.isTTLOrClass(word) {
                 warn(
-                    "\(word.text) is read as a name; if it is a TTL, indent with plain spaces",
+                    "\(word.text) is read as a name; if it is not one, indent with plain spaces",
                     at: line, in: &text)
             }
         }

@@ -307,6 +307,16 @@ import Testing
         #expect(text.warnings.contains { $0.line == 2 && $0.reason.hasPrefix("60 is read as") })
     }
 
+    @Test(arguments: [
+        ("in a 192.0.2.2", true), ("1h A 192.0.2.2", true), ("3com A 192.0.2.2", false),
+        ("$GENERATE 1-9 $ A 192.0.2.$", false),
+    ])
+    func onlyADoubtfulNameBehindANoBreakSpaceGetsAWarning(line: String, isDoubtful: Bool) {
+        let text = read("a A 192.0.2.1\n\u{A0}\(line)")
+        #expect(lines(text).count > 1)
+        #expect(text.warnings.contains { $0.reason.contains("is read as a name") } == isDoubtful)
+    }
+
     @Test func octetsBetweenQuotesStayWhatTheyAre() {
         let text = read("a TXT \"\t é \\195\\\" \u{A0}“”\"")
         var octets = Array("\t é ".utf8)
