@@ -202,6 +202,11 @@ struct MemberOperations: Sendable {
         throws(ControlError) -> Member
     {
         if let own = view.members[cluster.identity.node] { return own }
+        guard cluster.loading.isOpen else {
+            throw .conflict(
+                "this host has not loaded the cluster's state yet",
+                remedy: "try again; pipamctl status says what it waits for")
+        }
         throw .conflict(
             "this host is not a member of the pipam cluster",
             remedy: "run this on a host that is; pipamctl status says why this one is not")

@@ -65,6 +65,8 @@ def a_reinstalled_host_takes_its_place(lab):
     former = lost.get('/v1/cluster')['node']['id']
     lost.run(ANEW)
     problem = lab.see('join_waiting')
+    lost.type('pipamctl cluster recover --yes-i-lost-the-majority',
+              refused="has not loaded the cluster's state")
     assert former in problem.type('pipamctl cluster replace pve3', lab.follower)
     problem.ends()
 
