@@ -44,6 +44,7 @@ import Testing
 
     @Test func aReaderMayBeKilledAndComeBack() async throws {
         let place = try DnstapPlace()
+        let last = Mutex<DnstapReader?>(nil)
         try await serve(place, exampleStore()) { endpoint, server in
             let first = try await place.reader("first")
             try await eventually { server.dnstap?.isRead == true }
@@ -56,7 +57,18 @@ import Testing
             try await eventually { server.dnstap?.isRead == true }
             try ask(endpoint, name: "mail")
             try await eventually { server.dnstap?.written == 2 }
-            #expect(try second.lines().map(\.question) == ["mail.example.com/IN/A"].twice)
+            last.withLock { $0 = second }
+        }
+        let lines = try #require(last.withLock { $0 }).lines()
+        #expect(lines.map(\.question) == ["mail.example.com/IN/A"].twice)
+    }
+
+    @Test func aReaderMayEndInGoodOrder() async throws {
+        let place = try DnstapPlace()
+        let reader = try await place.reader()
+        try await serve(place, exampleStore()) { _, server in
+            try await eventually { server.dnstap?.isRead == true }
+            reader.end()
             try await eventually { server.dnstap?.isRead == false }
         }
     }
