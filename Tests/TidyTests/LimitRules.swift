@@ -1,4 +1,4 @@
-/// The table of docs/reference/limits.md against the constants that it names.
+/// The documents' tables of limits against the constants that they name.
 enum LimitRules {
     /// A row: "100,000" and `ResourceEntry.guests`, the file's name and the constant's.
     struct Limit: Equatable {

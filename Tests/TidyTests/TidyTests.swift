@@ -150,8 +150,9 @@ import Testing
         #expect(wanted.count > 15)
     }
 
-    @Test func limitsAreThoseOfTheCode() throws {
-        let document = try #require(SourceTree.read("docs/reference/limits.md"))
+    @Test(arguments: ["docs/reference/limits.md", "docs/development/BEHAVIOUR.md"])
+    func limitsAreThoseOfTheCode(path: String) throws {
+        let document = try #require(SourceTree.read(path))
         #expect(LimitRules.limits(of: document).count > 10)
         expectNone(LimitRules.differences(document, try SourceTree.swiftFiles()))
     }
