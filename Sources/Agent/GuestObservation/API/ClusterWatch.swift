@@ -146,6 +146,8 @@ package struct ClusterWatch: Sendable {
     private func pause(
         after started: ContinuousClock.Instant, in scope: CollectionScope, _ schedule: PollSchedule
     ) async {
+        // A request that came during a full collection is still open, but its signal is used up.
+        if requests.isAskedFor, !schedule.isCollectingInFull { requests.wake() }
         if schedule.mayRest, host.isQuiet(in: scope, at: .now) {
             return await requests.wait(untilBeat: Collection.outlook)
         }

@@ -71,18 +71,7 @@ import Testing
     }
 
     @Test func guestsAreNotRecordedWhileTheLogRefusesThem() async throws {
-        let guests = Programs.root.appending(path: "Tests/Demo/guests.json").path
-        let server = try await TestServer("fakepve_cluster.py", [guests, "--nodes", "3"])
-        let loaded = try load(
-            """
-            quick_interval = 1
-            mapping."example.com".networks = ["10.0.0.0/8"]
-            [proxmox]
-            url = "\(try server.text("url"))"
-            fingerprint = "\(try server.text("fingerprint"))"
-            token_id = "\(try server.text("token"))"
-            token_uuid = "\(try server.text("secret"))"
-            """)
+        let (server, loaded) = try await startProxmox(polledEvery: 1)
         let alone = try await StateStore.alone(nowSeconds: cluster.seconds)
         defer { withExtendedLifetime((server, alone)) {} }
         let watch = try makeWatch(loaded, alone.stateStore)
@@ -114,6 +103,47 @@ import Testing
         try await eventually { requests.isAskedFor }
         await Task { await watch.run() }.value
         #expect(await outcome == "the agent is stopping or reloading")
+    }
+
+    @Test func aRequestDuringALongCollectionDoesNotWaitForTheNextPoll() async throws {
+        let (server, loaded) = try await startProxmox(polledEvery: 3_600)
+        let alone = try await StateStore.alone(nowSeconds: cluster.seconds)
+        defer { withExtendedLifetime((server, alone)) {} }
+        let requests = CollectionRequests()
+        let watch = try makeWatch(loaded, alone.stateStore, requests: requests)
+        let running = Task { await watch.run() }
+        defer { running.cancel() }
+        #expect(await requests.collect() == nil)
+
+        // The list alone takes longer than a round, so the collection goes on in further ones.
+        try await server.command(#"{"do": "latency", "seconds": 2.5}"#)
+        let before = parts.current.source.collections
+        let first = Task { await requests.collect() }
+        try await eventually { parts.current.source.collections > before }
+        let second = Task { await requests.collect() }
+        #expect(await first.value == nil)
+        try await server.command(#"{"do": "heal"}"#)
+        try await eventually("the second request is taken up") { !requests.isAskedFor }
+        #expect(await second.value == nil)
+    }
+
+    private func startProxmox(polledEvery seconds: Int) async throws
+        -> (TestServer, ConfigurationFile.Loaded)
+    {
+        let guests = Programs.root.appending(path: "Tests/Demo/guests.json").path
+        let server = try await TestServer("fakepve_cluster.py", [guests, "--nodes", "3"])
+        let loaded = try load(
+            """
+            quick_interval = \(seconds)
+            collect_interval = 3600
+            mapping."example.com".networks = ["10.0.0.0/8"]
+            [proxmox]
+            url = "\(try server.text("url"))"
+            fingerprint = "\(try server.text("fingerprint"))"
+            token_id = "\(try server.text("token"))"
+            token_uuid = "\(try server.text("secret"))"
+            """)
+        return (server, loaded)
     }
 
     private func makeWatch(
