@@ -63,7 +63,6 @@ extension RandomLog {
             return .requestJoin(joinRequest(as: "new"))
         case .allowReplacement: return .allowReplacement(name: member.name)
         case .raiseLevel:
-            guard state.level < lastLevel else { return nil }
             try hearAll()
             return .raiseLevel(min(lastLevel, state.level + UInt32(number(1...3))))
         case .keepSecret:

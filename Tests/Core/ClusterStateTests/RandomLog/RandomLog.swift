@@ -46,12 +46,14 @@ final class RandomLog {
 
     /// Of four seeds, one stays at the latest level and one at the level before it. One rises from
     /// there, and one from an earlier level.
-    init(seed: UInt64) throws {
+    ///
+    /// - Parameter levels: the first and the last level, whatever the seed.
+    init(seed: UInt64, levels: ClosedRange<UInt32>? = nil) throws {
         let latest = DerivationRules.latest.level
         var order = SeededRandom(seed: seed)
         let earlier = UInt32.random(in: 1...latest - 2, using: &order)
-        let level = [earlier, latest, latest - 1, latest - 1][Int(seed % 4)]
-        lastLevel = seed % 4 == 2 ? level : latest
+        let level = levels?.lowerBound ?? [earlier, latest, latest - 1, latest - 1][Int(seed % 4)]
+        lastLevel = levels?.upperBound ?? (seed % 4 == 2 ? level : latest)
         random = RandomInventory(seed: seed)
         cluster = try ClusterUnderTest(["pve1", "pve2"], level: level)
         start = cluster.state
