@@ -6,7 +6,7 @@
 /// declares its level in `Command.Body.level`.
 package struct DerivationRules: Hashable, Sendable {
     /// The levels that this version supports. A new cluster starts at the level of its first node.
-    package static let knownLevels: ClosedRange<UInt32> = Level.v010...Level.v080
+    package static let knownLevels: ClosedRange<UInt32> = Level.v010...Level.v090
     /// The rules of the highest level that this program knows.
     package static let latest = DerivationRules(level: knownLevels.upperBound)
     /// The last rules without `derivesNames` and `believesEvidence`.

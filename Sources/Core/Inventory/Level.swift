@@ -10,4 +10,5 @@ package enum Level {
     package static let v060: UInt32 = 6
     package static let v070: UInt32 = 7
     package static let v080: UInt32 = 8
+    package static let v090: UInt32 = 9
 }

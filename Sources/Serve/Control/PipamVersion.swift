@@ -1,5 +1,5 @@
 /// The version of this program.
 package enum PipamVersion {
     /// The version number, as in CHANGELOG.md.
-    package static let text = "0.8.0"
+    package static let text = "0.9.0"
 }
