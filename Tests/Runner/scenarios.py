@@ -197,6 +197,7 @@ SCENARIOS = [
     script("released_answers", before=ISOLATED),
     script("released_commands", before=ISOLATED, seconds=200),
     script("released_marks"),
+    script("released_members"),
     script("released_state", seconds=400),
     # Outside Tests/Scenarios
     shell("lint", "make lint", (), tiers=QUICK, computes=True, builds=True),

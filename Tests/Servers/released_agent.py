@@ -63,6 +63,10 @@ class ReleasedAgent(Control):
             shutil.rmtree(self.folder)
 
     def start(self) -> None:
+        self.launch()
+        wait("the cluster at the agent's level", self.is_upgraded)
+
+    def launch(self) -> None:
         clock = {
             "LD_PRELOAD": FAKETIME,
             "FAKETIME": f"{self.offset:+d}",
@@ -75,14 +79,13 @@ class ReleasedAgent(Control):
                 env=os.environ | clock,
                 stderr=log,
             )
-        wait("the cluster at the agent's level", self.is_upgraded)
 
     def is_upgraded(self) -> bool:
         assert self.process.poll() is None, (self.folder / "log").read_text()
         level = self.get("/v1/cluster")["level"]
         members = self.get("/v1/cluster/members")["members"]
         version = self.get("/v1/status")["version"]
-        return [(member["version"], member["level"]) for member in members] == [(version, level)]
+        return {(member["version"], member["level"]) for member in members} == {(version, level)}
 
     def restart(self) -> None:
         stop(self.process, DEADLINE)

@@ -119,7 +119,7 @@ def record() -> None:
         text = f"[{title}]\n"
         with terminal_for(title) as terminal:
             for line in lines:
-                time.sleep(SETTLING_SECONDS)
+                time.sleep(PATIENCE_SECONDS if line.startswith("curl ") else SETTLING_SECONDS)
                 text += f"{line} => {compact(terminal.type(line))}\n"
         with open(FOLDER / f"{release}.txt", "a") as file:
             file.write(text)

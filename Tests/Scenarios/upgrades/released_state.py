@@ -17,6 +17,7 @@ from collections.abc import Iterable
 from unittest import mock
 
 import dns.rdata
+import dns.reversename
 import dns.tsig
 import host_lab
 from page_lab import ROOT
@@ -36,8 +37,9 @@ STORED = {
         *("daily", "daily.backup", "sixes", "sixes.backup"),
     ],
     "896ec09e": ["sevens", "sevens.backup", "behind", "behind.backup"],
+    "7dea3bfd": ["eights", "eights.backup", "sighted", "sighted.backup"],
 }
-OWN_SETTINGS = ("heard", "aged", "daily", "sixes", "sevens", "behind")
+OWN_SETTINGS = ("heard", "aged", "daily", "sixes", "sevens", "behind", "eights", "sighted")
 # A table of expected.json: the command that lists it, the list's key, and the table's columns, of
 # which earlier releases have only the first.
 TABLES = {
@@ -72,6 +74,9 @@ TABLES = {
     ),
     "own_domains": ("network list", "networks", "prefix is_declared domain"),
     "behind": ("network show lan", "rows", "address routing_domain vmid mac since last_seen"),
+    "notes": ("address list", "addresses", "address routing_domain name note"),
+    "holders": ("network show lan", "rows", "address routing_domain vmid"),
+    "hosts": ("network show lan", "rows", "address routing_domain name"),
     "history": ("history --limit 1000", "items", "index time subject from to cause user"),
 }
 
@@ -275,7 +280,54 @@ def check_behind(agent: ReleasedAgent, shown: dict) -> None:
     assert sorted(data for answer in answers for data in answer) == shown["answers"], answers
 
 
+def check_eights(agent: ReleasedAgent, expected: dict, is_restored: bool) -> None:
+    shown, stored = expected["shown"], expected["stored"]
+    check_tables(agent, shown | {"notes": shown["entries"]}, {"notes", "claims", "own"})
+    names = [f"twice{n}{twin}.plain{n}.example" for n in (1, 2) for twin in (1, 2)]
+    assert [data for name in names for data in agent.dns.resolve(name)] == shown["answers"]
+    zones = agent.ask("zone", "dnssec", "status")["zones"]
+    keys = [key | {"zone": zone["zone"]} for zone in zones for key in zone["keys"]]
+    expect_all("keys", shown["keys"], [[key["zone"], key["tag"], key["role"]] for key in keys])
+    for zone, tag in expected["former_keys"].items():
+        # Its successor has not been in caches long enough.
+        assert f" {tag} {zone}. " in str(agent.dns.query(zone, "SOA", dnssec=True)), zone
+    if is_restored:
+        return
+    columns = ("zone", "tag", "stage", "ds_ready", "ds_ready_at")
+    deadlines = [[key.get(column) for column in columns] for key in keys]
+    expect_all("deadlines", stored["deadlines"], deadlines)
+    problems = agent.get("/v1/status")["problems"]
+    held = json.dumps([one for one in problems if one["code"] == "secondary_has_signed_copy"])
+    assert sorted(set(re.findall(r"(\w+)\.example", held))) == stored["held"], held
+    items = agent.ask("history", "--limit", 1000)["items"]
+    values = [[item["index"], item.get("values")] for item in items]
+    expect_all("the history's values", expected["history"], values)
+    for n, (address, *_) in enumerate(shown["entries"], 1):
+        undone = agent.ctl("zone", "undo", f"own{n}.example", "--dry-run")
+        assert f"+ {dns.reversename.from_address(address)} PTR nas.own{n}." in undone, undone
+
+
+def check_sighted(agent: ReleasedAgent, expected: dict, is_restored: bool) -> None:
+    shown, stored = expected["shown"], expected["stored"]
+    tables = {"behind": shown["sightings"], "holders": shown["guests"]}
+    check_tables(agent, tables, set(tables))
+    ports = re.findall(r"on net0 of guest \d+", json.dumps(agent.ask("network", "show", "lan")))
+    assert len(ports) >= len(shown["sightings"]), ports
+    # A backup has no hosts' links.
+    if not is_restored:
+        check_tables(agent, stored, {"hosts"})
+        (host,) = agent.get("/v1/topology")["hosts"]
+        uplinks = [[one["vmid"], one.get("has_uplink")] for one in host["interfaces"]]
+        expect_all("uplinks", stored["uplinks"], uplinks)
+
+
 def check(agent: ReleasedAgent, stored: str, label: str) -> None:
+    if stored.startswith("eights"):
+        check_eights(agent, agent.expected["eights"], stored.endswith(".backup"))
+        return
+    if stored.startswith("sighted"):
+        check_sighted(agent, agent.expected["sighted"], stored.endswith(".backup"))
+        return
     if stored.startswith("sevens"):
         check_sevens(agent, agent.expected["sevens"], stored.endswith(".backup"))
         return
@@ -298,7 +350,7 @@ def check(agent: ReleasedAgent, stored: str, label: str) -> None:
     if stored == "restored" and "awaited" in expected:
         expected = after_restore(expected)
     check_zones(agent, expected)
-    check_tables(agent, expected, TABLES.keys() - {"history", "devices"})
+    check_tables(agent, expected, TABLES.keys() - {"history", "devices", "holders", "hosts"})
     check_edits(agent, expected)
     if expected.get("former_provider"):
         assert "provider_abandoned" in agent.ctl("status", "--json")
