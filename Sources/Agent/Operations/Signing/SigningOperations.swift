@@ -196,6 +196,13 @@ struct SigningOperations: Sendable {
                     remedy: "pipamctl zone dnssec status shows DS records")
             }
             doubt = signed.delegation?.doubt(thatItHas: seen)
+            // The key that the parent names would go without another question.
+            let isSuccessor = seen.stage == .published && seen.parentSinceSeconds == 0
+            if let doubt, isSuccessor, signed.delegation?.isTrusted == true {
+                throw .conflict(
+                    "validating resolvers would reject \(apex) once its former key is gone",
+                    remedy: "\(doubt)")
+            }
             let keys = signed.keys.map { key in
                 var key = key
                 if key.tag == seen.tag, key.parentSinceSeconds == 0 {
@@ -226,10 +233,16 @@ struct SigningOperations: Sendable {
                 "the parent of \(apex) was not told to remove its DS records",
                 remedy: "run pipamctl zone dnssec disable \(apex); wait until they are gone")
         }
+        let doubt = signed.delegation?.doubtThatItHasNone
+        // A zone that was removed here may have moved to another server with its keys.
+        let isServed = await store.read { $0.zones.signedZone(apex)?.isServed ?? false }
+        if let doubt, isServed, signed.delegation?.isTrusted == true {
+            throw .conflict("\(apex) has to stay signed for now", remedy: "\(doubt)")
+        }
         let receipt = try await store.submit(.unsignZone(apex, base: signed.version))
         if let refusal = receipt.outcomes.first?.refusal { throw Self.signingError(refusal) }
         var answer = try await list(of: nil)
-        answer.warnings = signed.delegation?.doubtThatItHasNone.map { ["\($0)"] }
+        answer.warnings = doubt.map { ["\($0)"] }
         return answer
     }
 

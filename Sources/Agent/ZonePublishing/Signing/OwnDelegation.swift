@@ -50,8 +50,11 @@ package struct OwnDelegation: Sendable {
     var problem: Problem {
         .dsMismatch(
             apex, in: parent, records: records?.presentations ?? [],
-            isOfFormerKey: keys.contains(where: names), isSigned: !keys.isEmpty)
+            isOfFormerKey: isTrusted, isSigned: !keys.isEmpty)
     }
+
+    /// Whether the parent has a DS record of one of the zone's keys, so that validators need it.
+    package var isTrusted: Bool { keys.contains(where: names) }
 
     /// What speaks against the owner's word that the parent has a key's DS record.
     package func doubt(thatItHas key: ZoneKey) -> Phrase? {
@@ -69,7 +72,8 @@ package struct OwnDelegation: Sendable {
         guard records != nil else { return nil }
         return """
             the parent zone \(domain: parent) is pipam's own, and still has a DS record, so \
-            validating resolvers reject \(domain: apex); run `pipamctl record remove \(apex) DS`
+            validating resolvers reject \(domain: apex) while it is unsigned; run \
+            `pipamctl record remove \(apex) DS`
             """
     }
 }

@@ -102,11 +102,40 @@ import Zones
         try await delegate(child, try await ds(of: child, .active))
         #expect(try await dnssec.confirmParent(.init(zone: Self.child)).warnings == nil)
         _ = try await dnssec.roll(.init(zone: Self.child))
+        let early = await #expect(throws: ControlError.self) {
+            try await dnssec.confirmParent(.init(zone: Self.child))
+        }
+        #expect(early?.remedy.contains("pipamctl record add \(child) DS") == true)
+        #expect(await agent.problems.isEmpty)
+        let (former, new) = (
+            try await ds(of: child, .active), try await ds(of: child, .published)
+        )
+        try await delegate(child, new)
+        #expect(try await dnssec.confirmParent(.init(zone: Self.child)).warnings == nil)
+        try await delegate(child, former)
+        // To repeat the word changes nothing.
+        #expect(try await dnssec.confirmParent(.init(zone: Self.child)).warnings != nil)
+        #expect(await agent.problems.first?.message.contains("is being replaced") == true)
+        try await delegate(child, new)
+        #expect(await agent.problems.isEmpty)
+        _ = try await dnssec.disable(.init(zone: Self.child))
+        let kept = await #expect(throws: ControlError.self) {
+            try await dnssec.disable(.init(zone: Self.child, parentRemoved: true))
+        }
+        #expect(kept?.remedy.contains("pipamctl record remove \(child) DS") == true)
+        #expect(await agent.state.zones.isServedSigned(child))
+        try await delegate(child)
+        let ended = try await dnssec.disable(.init(zone: Self.child, parentRemoved: true))
+        #expect(ended.warnings == nil)
+    }
+
+    /// The parent that resolvers ask may be another server's, and so may the keys.
+    @Test func aParentThatNamesNoneOfOurKeysOnlyCausesWarnings() async throws {
+        let child = try await addChild()
+        try await sign(.init(zone: Self.child))
         let seen = try await dnssec.confirmParent(.init(zone: Self.child))
         #expect(seen.warnings?.first?.contains("has no DS record of key") == true)
-        #expect(await agent.problems.first?.message.contains("is being replaced") == true)
-        try await delegate(child, try await ds(of: child, .published))
-        #expect(await agent.problems.isEmpty)
+        try await delegate(child, [0, 1, 13, 2] + [UInt8](repeating: 7, count: 32))
         _ = try await dnssec.disable(.init(zone: Self.child))
         let ended = try await dnssec.disable(.init(zone: Self.child, parentRemoved: true))
         #expect(ended.warnings?.first?.contains("still has a DS record") == true)
