@@ -60,6 +60,7 @@ extension PlannedEdit<RecordChangeAnswer> {
             self.init(nil, review, remarks: remarks)
             return
         }
+        try review.requireUsableNames(state)
         let known =
             review.warnings(replace: edit.takesNames)
             + edit.moves(in: state).compactMap { $0.warning(in: state) }

@@ -67,12 +67,31 @@ def leads_to_a_note_of_its_name(steps: Steps) -> bool:
     return any(name in line and address in line for line, _ in steps[:-1])
 
 
+def closes_a_loop(steps: Steps) -> bool:
+    """The aliases that were published before lead from the new target to the new alias."""
+    name, target = re.search(r"(\S+) CNAME (\S+)", steps[-1][0]).groups()
+    aliases = {}
+    changes = [change.split() for _, result in steps[:-1] for change in result["dns"]]
+    for sign, owner, _, _, data in (words for words in changes if words[3:4] == ["CNAME"]):
+        if sign == "+":
+            aliases[owner] = data
+        elif aliases.get(owner) == data:
+            del aliases[owner]
+    while target != f"{name}." and target in aliases:
+        target = aliases.pop(target)
+    return target == f"{name}."
+
+
 def misread(release: str, file: str, wrong: str) -> Correction:
     """A file that the release took for another format, so that any result may differ."""
     return Correction(release, file, ".*", lambda _: True, wrong)
 
 
 CORRECTIONS = [
+    *(
+        Correction(release, r"record (add|set) \S+ CNAME ", ".*", closes_a_loop, "an alias looped")
+        for release in ("0.6.0", "0.7.0", "0.8.0")
+    ),
     misread("0.7.0", "IP,Name,Notes .*host x .* address import", "a cell made CSV a dhcpd.conf"),
     misread("0.7.0", "<!-- .*<opnsense", "Markdown was refused as a config.xml"),
     misread("0.7.0", "# ADDRESS .* address import", "a list was refused as RouterOS's screen"),

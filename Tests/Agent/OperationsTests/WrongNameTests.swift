@@ -1,0 +1,111 @@
+import ClusterState
+import Control
+import Inventory
+import Records
+import StateStorage
+import Testing
+import Zones
+
+@testable import AgentTestSupport
+@testable import Operations
+
+/// Edits and imports of records after which a name would give a wrong answer.
+@Suite struct WrongNameTests {
+    private static let lease = """
+        pad A 10.0.0.150
+        pad DHCID AAEBY2/AuCccgoJbsaxcQc9TUapptP69lOjxfNuVAA2kjEA=
+
+        """
+
+    private let agent: SampleAgent
+    private let zone: DomainName
+
+    init() async throws {
+        agent = try await SampleAgent()
+        zone = try #require(DomainName("example.com"))
+        try await agent.apply(.configure(try agent.cluster.settings()))
+    }
+
+    @discardableResult
+    private func set(_ name: String, _ type: String, _ data: String, replace: Bool = false)
+        async throws(ControlError) -> RecordChangeAnswer
+    {
+        var request = RecordAddRequest(name: "\(name).example.com", type: type, data: [data])
+        request.replace = replace
+        return try await agent.control.records.set(request)
+    }
+
+    @discardableResult
+    private func load(_ text: String, key: String? = nil)
+        async throws(ControlError) -> RecordChangeAnswer
+    {
+        var request = ZoneImportRequest(replace: false)
+        request.zone = "example.com"
+        request.key = key
+        request.text = Array("$TTL 300\n\(text)".utf8)
+        return try await agent.control.zoneEdits.importFile(request)
+    }
+
+    private func answers(_ name: String, _ type: String = "A") async throws -> [String] {
+        let key = RecordSetKey(
+            owner: try #require(DomainName("\(name).example.com")),
+            type: try #require(RecordType(mnemonic: type)))
+        return await agent.stateStore.state.zones.set(key)?.presentations ?? []
+    }
+
+    private func addKey(
+        _ name: String, for client: UpdateClient, in subtree: String = "example.com"
+    )
+        async throws
+    {
+        var key = UpdateKey(name: name)
+        key.client = client.rawValue
+        key.subtrees = [try #require(DomainName(subtree))]
+        key.types = [.a, .aaaa, .dhcid]
+        try await agent.apply(.keyed(.add(key)))
+    }
+
+    /// Gives a name this one address, by an update with the key.
+    private func write(_ name: String, _ text: String, by keyName: String) async throws {
+        let address = try #require(IPAddress(text))
+        let owner = try #require(DomainName("\(name).example.com"))
+        let key = RecordSetKey(owner: owner, type: address.recordType)
+        let steps: [ZoneUpdate.Step] = [
+            .init(.deleteSet, key), .init(.add, key, ttlSeconds: 300, data: address.octets),
+        ]
+        try await agent.apply(
+            .keyed(.update(ZoneUpdate(keyName: keyName, zone: zone, steps: steps))))
+    }
+
+    @Test func anAliasCannotLeadBackToItself() async throws {
+        try await set("a", "CNAME", "b")
+        await #expect(throws: ControlError.self) { try await set("b", "CNAME", "a") }
+        await #expect(throws: ControlError.self) { try await set("c", "CNAME", "c", replace: true) }
+        #expect(try await answers("b", "CNAME") == [])
+    }
+
+    @Test(arguments: ["nas:8080", "10.0.0.40:8080", "nas.example.org:443"])
+    func anAliasHasNoPort(target: String) async throws {
+        let refusal = await #expect(throws: ControlError.self) {
+            try await set("films", "CNAME", target)
+        }
+        #expect(refusal?.problem.contains("port") == true)
+    }
+
+    @Test func anImportedLoopCanBeMended() async throws {
+        #expect(try await load("a CNAME b\nb CNAME a\n").added == 2)
+        #expect(try await set("b", "CNAME", "nas").changed == 1)
+    }
+
+    @Test(arguments: ["*", "my_nas", "films+music._http._tcp"])
+    func anUnusualNameThatClientsAskForIsAdded(name: String) async throws {
+        #expect(try await set(name, "CNAME", "nas.example.org.").added == 1)
+    }
+
+    @Test(arguments: ["http://www", "www,ftp"])
+    func aNameThatNoClientAsksForIsNotAdded(name: String) async throws {
+        await #expect(throws: ControlError.self) { try await set(name, "A", "10.0.0.40") }
+        try await load("\(name) A 10.0.0.40\n")
+        #expect(try await set(name, "A", "10.0.0.41").changed == 1)
+    }
+}
