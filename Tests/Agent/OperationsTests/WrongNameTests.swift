@@ -108,4 +108,38 @@ import Zones
         try await load("\(name) A 10.0.0.40\n")
         #expect(try await set(name, "A", "10.0.0.41").changed == 1)
     }
+
+    @Test func leasesDoNotCoverTheirDHCPServer() async throws {
+        try await addKey("router", for: .kea)
+        let refusal = await #expect(throws: ControlError.self) { try await load(Self.lease) }
+        #expect(refusal?.remedy.hasSuffix("--key router") == true)
+        try await load(Self.lease, key: "router")
+        #expect(try await load(Self.lease).outcome == .unchanged)
+        try await write("pad", "10.0.0.151", by: "router")
+        #expect(try await answers("pad") == ["10.0.0.151"])
+    }
+
+    @Test func leasesThatNoDHCPServerMayWriteBecomeTheOperators() async throws {
+        try await addKey("script", for: .nsupdate)
+        try await addKey("iot", for: .kea, in: "iot.example.com")
+        #expect(try await load(Self.lease).added == 2)
+        try await addKey("router", for: .kea)
+        #expect(try await load(Self.lease + "nas A 10.0.0.40\n").added == 1)
+    }
+
+    @Test func anExportedRecordOfAKeyStillFollowsItsClient() async throws {
+        try await addKey("k8s", for: .externalDNS)
+        try await write("shop", "10.0.0.60", by: "k8s")
+        #expect(try await load("shop A 10.0.0.60\nshop TXT mine\n").added == 1)
+        try await write("shop", "10.0.0.61", by: "k8s")
+        #expect(try await answers("shop") == ["10.0.0.61"])
+    }
+
+    @Test func aNameWhoseAddressWasEditedIsImportedWhole() async throws {
+        try await addKey("k8s", for: .externalDNS)
+        try await write("shop", "10.0.0.60", by: "k8s")
+        try await write("shop", "2001:db8::60", by: "k8s")
+        #expect(try await load("shop A 10.0.0.70\nshop AAAA 2001:db8::60\n").added == 2)
+        #expect(try await answers("shop", "AAAA") == ["2001:db8::60"])
+    }
 }

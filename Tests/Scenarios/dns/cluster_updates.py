@@ -57,10 +57,11 @@ def imported_leases_go_to_a_key(lab: Lab) -> None:
     files = {ZONE: f'pad A 10.0.70.1\npad DHCID {DHCID}\npod A 10.0.70.2\npod TXT 31{"ab" * 16}\n',
              REVERSE: f'2.70 PTR pod.{ZONE}\n'}
 
-    def load(zone: str, *options: str) -> dict:
+    def load(zone: str, *options: str, **outcome) -> dict:
         file = lab.directory / 'leases.zone'
         file.write_text(f'$ORIGIN {zone}\n$TTL 60\n' + files[zone])
-        return lab.first.ask('zone', 'import', str(file), '--merge', '--zone', zone, *options)
+        words = ('zone', 'import', str(file), '--merge', '--zone', zone, *options)
+        return lab.first.ask(*words, **outcome)
 
     def owners() -> list[str | None]:
         return [one.get('key') for one in lab.records('pod', 'A') + lab.records(reverse, 'PTR')]
@@ -72,8 +73,11 @@ def imported_leases_go_to_a_key(lab: Lab) -> None:
         for number in reversed(numbers):
             lab.first.ctl('undo', str(number))
         expect(owners(), [])
+    load(ZONE, refused='add --key dhcpd')
+    lab.first.ctl('key', 'remove', 'dhcpd')
     for zone in files:
         assert '--key KEY' in str(load(zone)['findings'])
+    key = lab.key('dhcpd', 'kea')
     expect(key.at[0].add('pad', 'A', '10.0.70.9'), 'NOERROR')
     load(ZONE, '--key', 'dhcpd')
     lab.first.ctl('zone', 'undo', ZONE)
@@ -83,7 +87,7 @@ def imported_leases_go_to_a_key(lab: Lab) -> None:
     lab.see('pad', 'A', '10.0.70.9')
     expect(key.at[0].add('plain', 'A', '10.0.70.3'), 'NOERROR')
     files[ZONE] = 'plain A 10.0.70.3\n'
-    assert f'keys at plain.{ZONE} become yours' in str(load(ZONE, '--dry-run')['findings'])
+    assert 'the update key dhcpd has it already' in str(load(ZONE, '--dry-run')['findings'])
     expect(lab.covers('pad', 'DHCID', 'dhcpd'), [None])
     lab.first.ctl('key', 'remove', 'dhcpd')
 
@@ -345,10 +349,12 @@ def forgeries_never_reach_the_log(lab: Lab) -> None:
 
 
 CHECKS = [
+    # It needs a moment without any key for Kea.
+    imported_leases_go_to_a_key,
     nsupdate_writes_at_any_host, one_of_three_hosts_succeeds, a_repeat_gets_the_first_answer,
     history_leaves_renewals_out,
     guests_keep_their_names, later_owners_win, addresses_are_in_use, rights_are_kept,
-    imported_leases_go_to_a_key, a_secret_is_replaced,
+    a_secret_is_replaced,
     a_name_of_the_settings_is_refused, a_batch_is_written_and_transferred,
     a_long_text_is_read_back, names_in_data_may_have_capitals, proxmox_writes_only_challenges,
     a_caa_value_may_be_empty, forgeries_never_reach_the_log]

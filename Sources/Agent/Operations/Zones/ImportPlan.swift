@@ -45,9 +45,10 @@ struct ImportPlan: Sendable {
         var selection = ImportSelection(file, request, state)
         if request.merge { selection.keepPresentRecords(file, state) }
         let leases = try selection.settleLeases(file, key: request.key, state)
+        let own = selection.leaveOutCopies(
+            among: leases?.rest ?? Array(selection.sets.values), file, state.zones)
         sets = selection.sets
         keyed = leases?.steps.keyed ?? []
-        let own = leases?.rest ?? Array(sets.values)
         selection.warnOfCopies(among: own, state.zones)
         remarks =
             Self.remarks(file, isNew: isNew, isConfigured: isConfigured)

@@ -55,13 +55,14 @@ struct ImportSelection {
     }
 
     /// Finds the DHCP leases among the records, and plans handing them to the update key `key`.
-    /// Without a key, skips those that a key already has, warns of the rest, and returns `nil`.
+    /// Without a key, skips those that a key already has, and returns `nil`; throws if the rest
+    /// would cover a DHCP server's updates.
     mutating func settleLeases(_ file: ZoneFileContent, key: String?, _ state: ReplicatedState)
         throws(ControlError) -> ImportedLeases.Handover?
     {
         let leases = ImportedLeases(Array(sets.values), in: file.apex, state)
         guard let key else {
-            leaveOutLeasesOfKeys(leases, file, state)
+            try leaveOutLeasesOfKeys(leases, file, state)
             return nil
         }
         try Feature.keyRecords.require(at: state.level)
@@ -83,14 +84,17 @@ struct ImportSelection {
     /// could no longer be updated by the DHCP server.
     private mutating func leaveOutLeasesOfKeys(
         _ leases: ImportedLeases, _ file: ZoneFileContent, _ state: ReplicatedState
-    ) {
+    ) throws(ControlError) {
+        var new: Set<DomainName> = []
         var keys: [DomainName: String] = [:]
         for name in leases.byName.keys
         where !state.zones.statics.sets(at: name).contains(where: \.isLeasePart) {
             keys[name] =
                 state.zones.provisioned.keyed.byName[name]?.first(where: \.records.isLeasePart)?
                 .keyName
+            if keys[name] == nil { new.insert(name) }
         }
+        if !file.isBroken { try Self.requireNoDHCPServer(for: new, of: leases, state) }
         skipWithWarning(keys.keys.flatMap { leases.byName[$0] ?? [] }.map(\.key), file) {
             "\($0): not imported, since the update key \(keys[$0.owner] ?? "") has this lease"
         }
@@ -100,7 +104,62 @@ struct ImportSelection {
                 + "import with --key KEY")
     }
 
-    /// Warns of new static records that duplicate those of an update key, as after an export. The
+    /// Throws if a DHCP server's key may write some of these leases. As the operator's records,
+    /// their names would keep the file's addresses after the server has given those to others.
+    private static func requireNoDHCPServer(
+        for names: Set<DomainName>, of leases: ImportedLeases, _ state: ReplicatedState
+    ) throws(ControlError) {
+        guard !names.isEmpty else { return }
+        let servers = state.updateKeys.values.filter { $0.client == UpdateClient.kea.rawValue }
+        var keys: [String] = []
+        var given: Set<DomainName> = []
+        for key in servers.map(\.name).sorted() {
+            let writable = names.intersection((try? leases.handover(to: key))?.given ?? [])
+            if !writable.isEmpty { keys.append(key) }
+            given.formUnion(writable)
+        }
+        guard !keys.isEmpty else { return }
+        let options = keys.map { "--key \($0)" }.joined(separator: " or ")
+        throw .conflict(
+            """
+            the file has DHCP leases at \(Wording.count(given.count, "name")) \
+            (\(given.sorted().sample())), which your DHCP server could no longer update
+            """,
+            remedy: "to give them to its update key, add \(options)")
+    }
+
+    /// Leaves out the sets that update keys publish already, as in an exported zone. As the
+    /// operator's records, they would stay when the keys' clients change them.
+    ///
+    /// - Parameter own: the sets that would become the operator's.
+    /// - Returns: those of `own` that remain.
+    mutating func leaveOutCopies(among own: [RecordSet], _ file: ZoneFileContent, _ zones: ZoneSet)
+        -> [RecordSet]
+    {
+        guard zones.zones[file.apex] != nil else { return own }
+        var writers: [RecordSetKey: String] = [:]
+        for set in own where zones.statics.sets[set.key] == nil {
+            let published = zones.keyedSets(at: set.key.owner)
+                .filter { $0.cover == nil && $0.set.records.key == set.key }.map { $0.set }
+            guard zones.place(of: set.key, in: file.apex).outer == nil,
+                Set(published.flatMap(\.records.data)) == Set(set.data)
+            else { continue }
+            writers[set.key] = published.first?.keyName
+        }
+        // A name's addresses have one owner, so the file's A record would cover a key's AAAA.
+        let types: Set<RecordType> = [.a, .aaaa, .cname]
+        let taken = Set(
+            own.map(\.key).filter { writers[$0] == nil && types.contains($0.type) }.map(\.owner))
+        let copies = writers.filter {
+            !taken.contains($0.key.owner) || !types.contains($0.key.type)
+        }
+        skipWithWarning(Array(copies.keys), file) {
+            "\($0): not imported, since the update key \(copies[$0] ?? "") has it already"
+        }
+        return own.filter { copies[$0.key] == nil }
+    }
+
+    /// Warns of new static records that repeat some of an update key's, and differ in the rest. The
     /// key's client cannot remove the copies.
     mutating func warnOfCopies(among own: [RecordSet], _ zones: ZoneSet) {
         let copies = own.filter { set in
