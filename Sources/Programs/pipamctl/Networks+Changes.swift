@@ -1,6 +1,7 @@
 import ArgumentParser
 import Control
 import ControlText
+import Inventory
 
 extension Networks {
     /// The options with which `network add` and `network set` describe a network.
@@ -77,8 +78,26 @@ extension Networks {
         private static let none = "none"
 
         func validate() throws {
+            for value in dhcp { try Self.refuseEnds(in: value, of: "--dhcp") }
+            for value in range { try Self.refuseEnds(in: value, of: "--range") }
             guard let vlan, vlan != Self.none, !(1...4_094).contains(Int(vlan) ?? 0) else { return }
             throw ValidationError("\"\(vlan)\" is not a VLAN tag; give one from 1 to 4094.")
+        }
+
+        /// Throws for "FIRST,LAST", which is a range to DHCP servers, and two addresses to pipam.
+        /// For neighbours both mean the same.
+        private static func refuseEnds(in value: String, of option: String) throws {
+            let items = list([value]) ?? []
+            let ends = items.compactMap { IPAddress($0) }.sorted()
+            guard items.count == 2, ends.count == 2, ends[0].family == ends[1].family,
+                ends[1].number - ends[0].number > 1
+            else { return }
+            throw ValidationError(
+                """
+                \(option) \(items.joined(separator: ",")) names only two addresses. For all \
+                between them, give \(option) \(ends[0])-\(ends[1]); for just these two, give \
+                \(option) \(ends[0]) \(option) \(ends[1]).
+                """)
         }
 
         func request(for network: String, prefix: String?) -> NetworkRequest {

@@ -1,8 +1,9 @@
 // Declaring, changing and removing networks.
 
-import { get, post } from '../api.js';
+import { Failure, get, post } from '../api.js';
 import { ask, field, listOf, pair } from '../dialog.js';
 import { element, link } from '../dom.js';
+import { bitsOf } from '../ip.js';
 import { leaveFor, report, warningNotes } from '../outcome.js';
 import { networkLink } from '../place.js';
 import { amount } from '../words.js';
@@ -37,6 +38,30 @@ export const rangesText = (ranges = []) =>
 
 /** @param {string} text */
 const rangesIn = (text) => listOf(text.replace(/\s*(-|–|\bto\b)\s*/g, '-'));
+
+/**
+ * Throws if a pool was typed as "FIRST, LAST", which is a range to DHCP servers, and two addresses
+ * to pipam. For neighbours both mean the same.
+ *
+ * @param {Values} values
+ * @param {Values} before
+ */
+function refuseEnds(values, before) {
+  for (const name of ['dhcp', 'ranges'].filter((one) => values[one] !== before[one])) {
+    const ends = rangesIn(values[name]).sort((a, b) => (bitsOf(a) < bitsOf(b) ? -1 : 1));
+    const [low, high] = ends.map(bitsOf);
+    if (ends.length !== 2 || !low || low[0] !== high[0]) continue;
+    const next = low.replace(/01*$/, (bits) => '1'.padEnd(bits.length, '0'));
+    if (high === low || high === next) continue;
+    const [first, last] = ends;
+    throw new Failure(400, {
+      error: `“${values[name]}” names only two addresses`,
+      remedy:
+        `for all between them, write ${first}-${last}; ` +
+        `for just these two, write ${first}-${first}, ${last}-${last}`,
+    });
+  }
+}
 
 /**
  * The fields of a request that mean a network as it was shown.
@@ -142,6 +167,7 @@ function networkFields(values) {
 export function askToDeclareNetwork(seen = {}) {
   /** @param {Values} values */
   const act = async (values) => {
+    refuseEnds(values, valuesOf(seen));
     // What was erased is sent too, or a value from an earlier edit would stay.
     const fields = { ...requestOf(values, valuesOf(seen)), ...requestOf(values, valuesOf({})) };
     const request = { ...fields, routing_domain: seen.routing_domain };
@@ -167,6 +193,7 @@ export function askToEditNetwork(network) {
   const before = valuesOf(network);
   /** @param {Values} values */
   const act = async (values) => {
+    refuseEnds(values, before);
     const changes = { name: values.name || undefined, ...requestOf(values, before) };
     reportChange(await post('/v1/networks/set', { ...subjectOf(network), ...changes }));
     if (values.prefix !== before.prefix) leaveFor('#/networks');
