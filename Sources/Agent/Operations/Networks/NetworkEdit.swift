@@ -51,7 +51,8 @@ struct NetworkEdit {
         try settleNames(of: &new, formerly: nil)
         // The same command again changes nothing.
         return try checked(
-            NetworkChange(from: amendment ?? given.addedNetworks.first { $0 == new }, to: new))
+            NetworkChange(from: amendment ?? given.addedNetworks.first { $0 == new }, to: new),
+            of: new.network.pool)
     }
 
     /// Changes some fields of any network.
@@ -70,7 +71,7 @@ struct NetworkEdit {
         }
         try checkSections(against: new)
         try settleNames(of: &new, formerly: former.network.pool)
-        return try checked(NetworkChange(from: former, to: new))
+        return try checked(NetworkChange(from: former, to: new), of: former.network.pool)
     }
 
     /// The change that removes everything that `network add` or `set` has stored for a network.
@@ -154,7 +155,9 @@ struct NetworkEdit {
         try checkRoutingDomain(of: new.network, known)
         try settleNames(of: &new, formerly: known.network.pool)
         blank.network.prefix = new.network.prefix
-        return try checked(NetworkChange(from: known.command, to: new == blank ? nil : new))
+        return try checked(
+            NetworkChange(from: known.command, to: new == blank ? nil : new), of: known.network.pool
+        )
     }
 
     /// Throws if the request changes a value that must be changed in the settings or in the SDN.
@@ -234,8 +237,12 @@ struct NetworkEdit {
             remedy: "change \(rival.sectionTitle) there")
     }
 
-    /// Returns the change, unless commands have given another network the same name or prefix.
-    private func checked(_ change: NetworkChange) throws(ControlError) -> NetworkChange {
+    /// Returns the change, unless commands have given another network the same name or prefix, or
+    /// its gateway cannot work.
+    private func checked(_ change: NetworkChange, of former: ClaimPool) throws(ControlError)
+        -> NetworkChange
+    {
+        try checkGateways(after: change, of: former)
         let other = given.addedNetworks.first {
             $0 != change.former && change.new?.clashes(with: $0.network) == true
         }

@@ -23,11 +23,9 @@ extension Network {
             return "\(gateway) is outside \(prefix), and new guests get it all the same; unless "
                 + "your hoster routes so, give the router's address in this network"
         }
-        guard gateway.isIPv4, prefix.prefixLength < 31,
-            [prefix.numbers.lowerBound, prefix.numbers.upperBound].contains(gateway.number)
-        else { return nil }
-        let kind = gateway == prefix.network ? "network's own" : "broadcast"
-        return "\(gateway) is the \(kind) address of \(prefix); give the router's address"
+        return prefix.edge(at: gateway).map {
+            "\(gateway) is the \($0) address of \(prefix); give the router's address"
+        }
     }
 
     private func doubt(aboutRange range: AddressRange) -> String? {
@@ -49,5 +47,16 @@ extension Network {
         return stride(from: 0, to: ends.count, by: 2).map {
             "names two single addresses; for all between them write \"\(ends[$0])-\(ends[$0 + 1])\""
         }
+    }
+}
+
+extension CIDR {
+    /// Whether an IPv4 address is the "network's own" or the "broadcast" one; `nil` for any other.
+    /// A /31 has neither (RFC 3021), and in IPv6 routers answer at the first address.
+    package func edge(at address: IPAddress) -> String? {
+        guard address.isIPv4, contains(address), prefixLength != 31,
+            [numbers.lowerBound, numbers.upperBound].contains(address.number)
+        else { return nil }
+        return address == network ? "network's own" : "broadcast"
     }
 }

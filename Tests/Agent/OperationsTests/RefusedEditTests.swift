@@ -1,0 +1,77 @@
+import ClusterState
+import Control
+import Inventory
+import StateStorage
+import Testing
+
+@testable import AgentTestSupport
+@testable import Operations
+
+/// Edits whose result would be wrong are refused. Guest 101, web1, has 10.0.0.1.
+@Suite struct RefusedEditTests {
+    private let agent: SampleAgent
+    private var control: Subjects { agent.control }
+
+    init() async throws {
+        agent = try await SampleAgent()
+        let report = try agent.cluster.report(101, "web1", ["10.0.0.1/24"])
+        try await agent.apply(.configure(try agent.cluster.settings()), .reportGuests([report]))
+    }
+
+    private func expectRefusal(_ words: String, _ edit: () async throws -> some Any) async {
+        let before = await agent.stateStore.read(\.index)
+        let error = await #expect(throws: ControlError.self) { _ = try await edit() }
+        #expect(error?.problem.contains(words) == true, "\(String(describing: error))")
+        #expect(await agent.stateStore.read(\.index) == before)
+    }
+
+    // MARK: Gateways
+
+    private func network(_ prefix: String? = nil, gateway: String? = nil) -> NetworkRequest {
+        var request = NetworkRequest(network: "iot")
+        request.prefix = prefix
+        request.gateways = gateway.map { [$0] }
+        return request
+    }
+
+    @Test(arguments: [("10.0.7.0", "network's own"), ("10.0.7.255", "broadcast")])
+    func anEdgeIsNoGateway(gateway: String, words: String) async throws {
+        await expectRefusal(words) {
+            try await control.networkEdits.add(network("10.0.7.0/24", gateway: gateway))
+        }
+        _ = try await control.networkEdits.add(network("10.0.7.0/24"))
+        await expectRefusal(words) { try await control.networkEdits.set(network(gateway: gateway)) }
+    }
+
+    @Test(arguments: [
+        ("10.0.7.0/31", "10.0.7.0"), ("10.0.6.0/23", "10.0.6.255"), ("fd00:7::/64", "fd00:7::"),
+        ("10.0.7.0/24", "192.0.2.1"),
+    ])
+    func otherGatewaysAreAccepted(prefix: String, gateway: String) async throws {
+        let answer = try await control.networkEdits.add(network(prefix, gateway: gateway))
+        #expect(answer.outcome == .added)
+    }
+
+    @Test func aPrefixKeepsItsGatewayUnlessTheCommandGivesOne() async throws {
+        let edits = control.networkEdits
+        _ = try await edits.add(network("10.0.7.0/24", gateway: "10.0.7.127"))
+        await expectRefusal("outside") { try await edits.set(network("10.0.7.128/25")) }
+        await expectRefusal("broadcast") { try await edits.set(network("10.0.7.0/25")) }
+        #expect(try await edits.set(network("10.0.6.0/23")).outcome == .changed)
+        let given = try await edits.set(network("10.0.7.128/25", gateway: "10.0.7.127"))
+        #expect(given.outcome == .changed)
+        #expect(try await edits.set(network("10.0.7.192/26")).outcome == .changed)
+    }
+
+    @Test func aStoredEdgeBlocksNeitherOtherEditsNorUndo() async throws {
+        var stored = Network(try #require(CIDR("10.0.7.0/24")))
+        stored.name = "iot"
+        stored.gateways = [try #require(IPAddress("10.0.7.255"))]
+        try await agent.apply(.changeNetwork(NetworkChange(from: nil, to: AddedNetwork(stored))))
+        var described = network()
+        described.description = "lamps"
+        #expect(try await control.networkEdits.set(described).outcome == .changed)
+        let mended = try await control.networkEdits.set(network(gateway: "10.0.7.1"))
+        _ = try await control.undo.undo(UndoRequest(index: try #require(mended.edit?.undo)))
+    }
+}
