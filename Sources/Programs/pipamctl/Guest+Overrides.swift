@@ -18,7 +18,7 @@ extension Guest {
 
         @OptionGroup var guest: GuestArgument
 
-        @Option(help: "The guest's DNS name, with or without the domain.")
+        @Option(help: "The guest's DNS name, with or without the domain, or none to remove yours.")
         var name: String?
 
         @Option(help: "Add this alias, such as www or '*.apps'. Can be repeated.")

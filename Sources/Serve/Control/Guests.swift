@@ -139,7 +139,7 @@ package struct GuestChoice: Hashable, Sendable {
 package struct GuestSetRequest: ConditionalRequest, Hashable {
     /// The guest's number in Proxmox.
     package var vmid: UInt32 = 0
-    /// The guest's DNS name, with or without domain.
+    /// The guest's DNS name, with or without domain; "none" removes the one that is set.
     package var name: String?
     /// Aliases to add to those already set; each may begin with "*.".
     package var aliases: [String] = []

@@ -74,4 +74,55 @@ import Testing
         let mended = try await control.networkEdits.set(network(gateway: "10.0.7.1"))
         _ = try await control.undo.undo(UndoRequest(index: try #require(mended.edit?.undo)))
     }
+
+    // MARK: Words
+
+    @discardableResult
+    private func setGuest(name: String? = nil, alias: String? = nil) async throws -> String? {
+        var request = GuestSetRequest()
+        request.vmid = 101
+        request.name = name
+        request.aliases = alias.map { [$0] } ?? []
+        _ = try await control.guestEdits.set(request)
+        return await agent.stateStore.read { $0.guest(numbered: 101)?.guest.overrides.name }
+    }
+
+    @Test func noneClearsAGuestsName() async throws {
+        #expect(try await setGuest(name: "new-name") == "new-name")
+        #expect(try await setGuest(name: "none") == nil)
+        #expect(try await setGuest(name: "none.example.com") == "none.example.com")
+        await expectRefusal("would become the alias") { try await setGuest(alias: "none") }
+    }
+
+    @Test func placeholdersAreRefused() async throws {
+        await expectRefusal("placeholder") { try await setGuest(name: "NEW-NAME") }
+        await expectRefusal("placeholder") { try await setGuest(name: "NEW-NAME.example.com") }
+        await expectRefusal("placeholder") { try await setGuest(alias: "ALIAS") }
+        await expectRefusal("placeholder") { try await addEntry(named: "NAME") }
+        await expectRefusal("placeholder") { try await setRecord("NEW-TARGET", type: "CNAME") }
+        await expectRefusal("placeholder") { try await setRecord("10.0.0.9", name: "NEW-NAME") }
+        var request = network("10.0.7.0/24")
+        request.domain = "DOMAIN"
+        await expectRefusal("placeholder") { try await control.networkEdits.add(request) }
+        request.domain = nil
+        request.network = "NAME"
+        await expectRefusal("placeholder") { try await control.networkEdits.add(request) }
+        #expect(try await setGuest(name: "BRIDGE") == "bridge")
+        try await setRecord("NAME", type: "TXT")
+    }
+
+    /// Returns the request that undoes it.
+    @discardableResult
+    private func setRecord(_ data: String, type: String = "A", name: String = "nas") async throws
+        -> UndoRequest
+    {
+        let request = RecordAddRequest(name: "\(name).example.com", type: type, data: [data])
+        return UndoRequest(index: try await control.records.set(request).edit?.undo)
+    }
+
+    private func addEntry(named name: String) async throws {
+        var request = EntryRequest(address: "10.0.0.30")
+        request.name = name
+        _ = try await control.entries.add(request)
+    }
 }

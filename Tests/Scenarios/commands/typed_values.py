@@ -37,8 +37,10 @@ def names(node: Node) -> None:
     wait("the history", lambda: "guest 101" in node.ctl("history", "küche"))
     node.ctl("address", "add", "10.0.5.30", "--name", "büro")
     wait("an entry's history", lambda: "10.0.5.30" in node.ctl("history", "büro"))
-    text = node.ctl("guest", "set", "db", "--name", "none", "--dry-run")
-    check("none names the remedy", "pipamctl guest unset 102 --name" in text or text, True)
+    node.ctl("guest", "set", "web", "--name", "NEW-NAME", refused="is a placeholder")
+    node.ctl("guest", "set", "web", "--name", "none")
+    for name in ("series", "none"):
+        node.ctl("guest", "show", name, refused="there is no guest")
 
 
 def dry_runs(node: Node) -> None:

@@ -44,6 +44,8 @@ class Case(NamedTuple):
     warning: str = ""
     # Other values that follow from it.
     also: dict | None = None
+    # Words of the refusal, if both ways refuse it.
+    refusal: str = ""
 
 
 class Field(NamedTuple):
@@ -68,14 +70,20 @@ def plain(label: str, key: str, option: str, old: str, new: str, *more: Case, sh
     return Field(label, key, [kept, Case("", f"{option} none"), changed, *more])
 
 
+def refused(typed: str, option: str, words: str) -> Case:
+    return Case(typed, f"{option} {typed}", refusal=words)
+
+
 def ranges(text: str) -> list[dict]:
     ends = (one.split("-") for one in text.split(","))
     return [{"first": pair[0], "last": pair[-1]} for pair in ends]
 
 
-def pool(label: str, key: str, option: str, old: str, new: str, **doubts: str) -> Field:
-    more = (Case(text, f"{option} {text}", ranges(text), word) for word, text in doubts.items())
-    return plain(label, key, option, old, new, *more, shape=ranges)
+def pool(
+    label: str, key: str, option: str, old: str, new: str, *more: Case, **doubts: str
+) -> Field:
+    odd = (Case(text, f"{option} {text}", ranges(text), word) for word, text in doubts.items())
+    return plain(label, key, option, old, new, *more, *odd, shape=ranges)
 
 
 def guest(node: page_lab.Node) -> dict:
@@ -101,12 +109,12 @@ NAME = [
     Case("series", "--name series", "series"),
     Case("", "guest unset series --name"),
     Case("küche", "--name küche", "xn--kche-0ra"),
-    Case("none", "--name none", "none", "is taken as the name"),
-    Case("NEW-NAME", "--name NEW-NAME", "new-name", "is taken as the name"),
+    Case("none", "--name none"),
+    refused("NEW-NAME", "--name", "is a placeholder"),
 ]
 ALIAS = [
     Case("films", "--alias films", ["films"]),
-    Case("none", "--alias none", ["films", "none"], "is taken as the alias"),
+    refused("none", "--alias", "would become the alias"),
 ]
 ADDRESS = [
     Case("10.0.5.12, fd00:5::12", START[1], ["10.0.5.12", "fd00:5::12"]),
@@ -126,7 +134,7 @@ ENTRY = [
             Case("radio", "--name radio", "radio"),
             Case("", "--name none", also={"aliases": None}),
             Case("küche", "--name küche && address set Küche --note hall", "xn--kche-0ra"),
-            Case("NEW-NAME", "--name NEW-NAME", "new-name", "is taken as the name"),
+            refused("NEW-NAME", "--name", "is a placeholder"),
         ],
     ),
     Field(
@@ -155,12 +163,15 @@ RECORD = [
         ],
     ),
 ]
-EDGE = Case("10.0.7.255", "--gateway 10.0.7.255", "10.0.7.255", "broadcast")
+EDGE = refused("10.0.7.255", "--gateway", "broadcast")
 NETWORK = [
     Field(
         "Prefix",
         "prefix",
-        [Case("10.0.7.192/26", "--prefix 10.0.7.192/26", "10.0.7.192/26", "outside")],
+        [
+            Case("10.0.7.0/24", "--prefix 10.0.7.0/24", "10.0.7.0/24"),
+            refused("10.0.7.192/26", "--prefix", "outside"),
+        ],
     ),
     plain("Gateway", "gateway", "--gateway", "10.0.7.129", "10.0.7.254", EDGE),
     plain("Domain", "guest_domain", "--domain", "iot.example", "lab.example"),
@@ -170,7 +181,8 @@ NETWORK = [
         "--dhcp",
         "10.0.7.200-10.0.7.209",
         "10.0.7.230-10.0.7.239",
-        single="10.0.7.230,10.0.7.239",
+        refused("10.0.7.230,10.0.7.239", "--dhcp", "10.0.7.230-10.0.7.239"),
+        single="10.0.7.230,10.0.7.231",
     ),
     pool(
         "Give out from",
@@ -266,6 +278,19 @@ def by_form(page: Page, form: Form, field: Field, case: Case) -> tuple[list[dict
     return answers, page.locator("#outcome .note").all_inner_texts()
 
 
+def refuse(visit: Visit, page: Page, form: Form, field: Field, case: Case) -> None:
+    node, before = visit.node, state(visit.node)
+    page.goto("about:blank")
+    page.goto(f"{node.url}/#/{form.path}")
+    press(page, form.button)
+    page.locator("dialog").get_by_label(field.label, exact=True).fill(case.typed)
+    press(page, form.verb, "dialog")
+    expect(page.locator("dialog .bad")).to_contain_text(case.refusal)
+    status = 64 if case.options.startswith("--dhcp") else 1
+    node.ctl(*f"{form.command} {case.options}".split(), refused=case.refusal, status=status)
+    check(f"{field.label} = {case.typed}: nothing has changed", state(node), before)
+
+
 def compare(visit: Visit, page: Page, form: Form, field: Field, case: Case) -> None:
     node, what = visit.node, f"{form.button}, {field.label} = {json.dumps(case.typed)}"
     wanted = filled(form.read(node) | {field.key: case.value} | (case.also or {}))
@@ -311,7 +336,7 @@ def main() -> None:
         for form in FORMS:
             for field in form.fields:
                 for case in field.cases:
-                    compare(visit, page, form, field, case)
+                    (refuse if case.refusal else compare)(visit, page, form, field, case)
         release_warns(visit, page, server)
         check("no error in a script", visit.complaints, [])
 

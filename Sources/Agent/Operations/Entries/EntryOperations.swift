@@ -26,6 +26,7 @@ struct EntryOperations: Sendable {
     }
 
     func add(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
+        try request.refuseLiteralWords()
         if let range = WrittenRange.whole(request.address) {
             let domain = try request.routingDomain.map(RoutingDomain.checked)
             throw await store.read {
@@ -188,6 +189,7 @@ struct EntryOperations: Sendable {
     }
 
     func set(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
+        try request.refuseLiteralWords()
         let warning = request.newAddress == nil ? nil : await warning(beforeLeaving: request)
         var answer = try await editor.run(request, needs: .edit("address set"), plan: Self.planSet)
         if let warning { answer.warnings.append(warning) }
@@ -242,7 +244,7 @@ struct EntryOperations: Sendable {
         }.about(
             "the entry for \(request.address.prefix { $0 != "/" })",
             fingerprint: former?.fingerprint ?? 0
-        ).warning(request.literalWarnings)
+        )
     }
 }
 

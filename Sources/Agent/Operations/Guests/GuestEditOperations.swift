@@ -33,7 +33,12 @@ struct GuestEditOperations: Sendable {
         }
         let entry = try state.editableGuest(request.vmid)
         var new = entry.guest.overrides
-        if let name = request.name { new.name = try GivenName.checked(name) }
+        if let name = request.name {
+            try ControlError.refusePlaceholder(name, as: "name")
+            new.name = LiteralWords.isNone(name) ? nil : try GivenName.checked(name)
+        }
+        try LiteralWords.refuse(
+            request.aliases, as: "alias", clearing: clearing("--alias", request))
         if let link = request.link { new.link = try WebLink.checked(link, under: state.rules) }
         for alias in request.aliases {
             let text = try GivenName.checked(alias: alias)
@@ -41,7 +46,6 @@ struct GuestEditOperations: Sendable {
         }
         new.addresses = try addresses(of: entry, after: request, in: state)
         return try plan(entry, to: new, replaces: request.replace, in: state)
-            .warning(warnings(about: request))
     }
 
     private static func addresses(
@@ -68,15 +72,6 @@ struct GuestEditOperations: Sendable {
         guard !request.hasAllAddresses else { return addresses }
         let families = Set(addresses.map(\.address.address.family))
         return present.filter { !families.contains($0.address.address.family) } + addresses
-    }
-
-    private static func warnings(about request: GuestSetRequest) -> [String] {
-        LiteralWords.warnings(
-            about: [request.name], as: "name", clearing: clearing("--name", request))
-            + request.aliases.flatMap {
-                LiteralWords.warnings(
-                    about: [$0], as: "alias", clearing: clearing("--alias \($0)", request))
-            }
     }
 
     /// How to take away what `guest set` has set with an option.

@@ -8,6 +8,7 @@ import Records
 extension AddedNetwork {
     /// Applies the fields that a request sets. Throws for invalid or inconsistent values.
     mutating func apply(_ request: NetworkRequest) throws(ControlError) {
+        try request.refuseLiteralWords()
         if let text = request.prefix { network.prefix = try Self.prefix(text) }
         if let texts = request.gateways { network.gateways = try Self.addresses(texts, "gateway") }
         if let texts = request.nameServers {

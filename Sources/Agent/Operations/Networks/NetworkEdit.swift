@@ -29,6 +29,7 @@ struct NetworkEdit {
                 remedy: "give a name such as lan, then the prefix")
         }
         try checkName(request.network)
+        try ControlError.refusePlaceholder(request.network, as: "name")
         let network = Network(
             try AddedNetwork.prefix(request.prefix ?? ""),
             in: try request.routingDomain.map(RoutingDomain.checked) ?? .global)
@@ -219,6 +220,7 @@ struct NetworkEdit {
                     + "may hold its name",
                 remedy: "give it a \(commandHint("--"))description instead")
         }
+        if present == nil { try ControlError.refusePlaceholder(name, as: "name") }
         guard CIDR(name) == nil, name != "none" else {
             throw .invalid("\(name) is not a name", remedy: "give one such as lan")
         }

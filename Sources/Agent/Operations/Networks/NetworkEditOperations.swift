@@ -83,7 +83,7 @@ struct NetworkEditOperations: Sendable {
     {
         let request = edit.request
         let file = edit.networks.file
-        var news = request.literalWarnings
+        var news: [String] = []
         if case .inDomain(let domain)? = change.new?.names, !edit.state.zones.holds(domain) {
             news.append(
                 "\(domain) is a new zone, which your resolver must forward"

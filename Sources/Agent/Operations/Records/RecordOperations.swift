@@ -56,6 +56,7 @@ struct RecordOperations: Sendable {
         _ request: RecordAddRequest, replacing replaced: ReplacedRecords,
         _ state: ReplicatedState
     ) throws(ControlError) -> PlannedEdit<RecordChangeAnswer> {
+        try ControlError.refusePlaceholder(request.name, as: "name")
         let name = try RecordName(
             request.name, type: request.type, in: request.zone, state)
         guard let type = RecordType(mnemonic: request.type) else {
@@ -68,6 +69,9 @@ struct RecordOperations: Sendable {
         let words = RecordWords(request.data, of: key)
         try words.checkMeaning()
         let data = try words.data(in: place.outer ?? name.apex)
+        if type.target(of: data) != nil, let last = request.data.last?.split(separator: " ").last {
+            try ControlError.refusePlaceholder(String(last), as: "target")
+        }
         if let fault = type.fault(in: data), !state.zones.stores(data, at: key) {
             throw .invalid("\(key): \(fault.reason)", remedy: fault.remedy)
         }

@@ -320,6 +320,7 @@ struct SetupQuestions {
 
     /// A domain name in lower case without the dot at the end.
     static func domain(_ text: String) throws(ControlError) -> String {
+        try ControlError.refusePlaceholder(text, as: "domain")
         let name = (text.hasSuffix(".") ? String(text.dropLast()) : text).lowercased()
         let isName = name.split(separator: ".", omittingEmptySubsequences: false).allSatisfy {
             (1...63).contains($0.utf8.count) && $0.first != "-" && $0.last != "-"

@@ -16,6 +16,24 @@ extension ControlError {
         throw ControlError(unusableName: reason)
     }
 
+    /// The words that stand for a value in pipam's remedies and in its manual.
+    private static let placeholders: Set = ["ALIAS", "DOMAIN", "NAME", "NEW-NAME", "NEW-TARGET"]
+
+    /// Throws for a placeholder that was pasted with its command. In lower case it is a value.
+    ///
+    /// - Parameter field: what the value is, such as "alias". In capitals it is a placeholder too,
+    ///   but only here: a device may be called BRIDGE.
+    package static func refusePlaceholder(_ value: String, as field: String) throws(ControlError) {
+        // "NEW-NAME.lab.example" is meant no more than "NEW-NAME", but "DOMAIN.LOCAL" may be.
+        let labels = value.split(separator: ".")
+        guard let word = labels.first.map(String.init),
+            placeholders.contains(word) || word == field.uppercased(),
+            labels.count == 1 || word.hasPrefix("NEW-") || ["NAME", "ALIAS"].contains(word)
+        else { return }
+        throw .invalid(
+            "\(word) is a placeholder", remedy: "put the \(field) that you want in its place")
+    }
+
     /// The error for a name that cannot be used, with a legal one if the reason suggests it.
     package init(unusableName reason: Withholding) {
         let problem = "\(reason)".printable

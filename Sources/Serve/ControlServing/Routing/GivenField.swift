@@ -146,6 +146,7 @@ struct GivenField {
 
     private func domainName() throws(ControlError) -> String {
         let text = try asciiName()
+        try ControlError.refusePlaceholder(text, as: name)
         guard text == "." || !text.hasPrefix(".") && !text.contains("..") else {
             throw fault("has an empty label")
         }

@@ -39,7 +39,7 @@ export async function askToRename(shown) {
   const hint = 'Its name in DNS: short, or fully qualified. The name in Proxmox stays.';
   /** @param {Values} values */
   const act = ({ name }) =>
-    name
+    name && name.toLowerCase() !== 'none'
       ? set(guest, { name }, `${guestName(guest)} is named ${name}.`)
       : unset(guest, { name: true }, 'its name');
   const required = !guest.overrides?.name;
