@@ -172,7 +172,8 @@ extension Zone {
         @Argument(help: "The zone's name, such as example.com.", completion: AgentCompletion.zones)
         var zone: String
 
-        @Flag(help: "Take names back from guests that use them now.")
+        @Flag(
+            help: "Take names back from guests, and lead names to addresses that others have now.")
         var replace = false
 
         @Flag(help: "Restore the change that the last zone undo reverted.")

@@ -111,6 +111,8 @@ import Testing
         try await setRecord("NAME", type: "TXT")
     }
 
+    // MARK: Undo
+
     /// Returns the request that undoes it.
     @discardableResult
     private func setRecord(_ data: String, type: String = "A", name: String = "nas") async throws
@@ -124,5 +126,51 @@ import Testing
         var request = EntryRequest(address: "10.0.0.30")
         request.name = name
         _ = try await control.entries.add(request)
+    }
+
+    /// Gives 10.0.0.30 to somebody.
+    private func give(to holder: String) async throws {
+        switch holder {
+        case "claim":
+            _ = try await control.claims.claim(
+                .init(subnet: "10.0.0.0/24", key: "new", strategy: .exact, address: "10.0.0.30"))
+        case "entry": try await addEntry(named: "printer")
+        default:
+            try await agent.apply(
+                .reportGuests([try agent.cluster.report(102, "new", ["10.0.0.30/24"])]))
+        }
+    }
+
+    @Test(arguments: ["claim", "entry", "guest"])
+    func undoLeadsNoNameToANewHolder(holder: String) async throws {
+        try await setRecord("10.0.0.30")
+        let undo = try await setRecord("10.0.0.200")
+        try await give(to: holder)
+        await expectRefusal("would lead to 10.0.0.30") { try await control.undo.undo(undo) }
+    }
+
+    @Test(arguments: ["claim", "entry", "guest"])
+    func undoLeadsANameBackToItsFormerHolder(holder: String) async throws {
+        try await give(to: holder)
+        try await setRecord("10.0.0.30")
+        let undo = try await setRecord("10.0.0.200")
+        try await setRecord("10.0.0.30", name: "other")
+        #expect(try await control.undo.undo(undo).outcome == .done)
+    }
+
+    @Test(arguments: ["nas A 10.0.0.200\n", "other A 10.0.0.200\n"])
+    func undoingAnImportLeadsNoNameToANewHolder(file: String) async throws {
+        try await setRecord("10.0.0.30")
+        var request = ZoneImportRequest()
+        request.zone = "example.com"
+        request.text = Array(file.utf8)
+        let undo = UndoRequest(index: try await control.zoneEdits.importFile(request).edit?.undo)
+        try await give(to: "claim")
+        await expectRefusal("would lead to 10.0.0.30") { try await control.undo.undo(undo) }
+        await expectRefusal("would lead to 10.0.0.30") {
+            try await control.zoneEdits.undo(ZoneUndoRequest(zone: "example.com."))
+        }
+        let insisting = ZoneUndoRequest(zone: "example.com.", replace: true)
+        #expect(try await control.zoneEdits.undo(insisting).outcome == .done)
     }
 }

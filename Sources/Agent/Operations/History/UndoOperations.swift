@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Problems
 import StateStorage
 import Zones
 
@@ -42,6 +43,9 @@ struct UndoOperations: Sendable {
                 remedy: "\(other); to keep \(apex) signed, run pipamctl zone dnssec enable \(apex)")
         }
         try revision.requireAccess()
+        if let misled = MisledName.first(undoing: revision, in: state) {
+            throw ControlError(misled, remedy: revision.remedy(for: misled))
+        }
         let undone = EditAnswer.Undone(
             index: revision.index, time: revision.seconds, user: revision.person,
             request: revision.request)
@@ -65,6 +69,16 @@ struct UndoOperations: Sendable {
     }
 }
 
+extension ControlError {
+    /// Refuses an undo that would lead a name to somebody else.
+    init(_ misled: MisledName, remedy: String) {
+        self = .conflict(
+            "\(misled.name) would lead to \(misled.address), which \(misled.use.phrase) by now, "
+                + "so nothing was changed",
+            remedy: remedy)
+    }
+}
+
 extension [DomainName] {
     /// A warning that an undo skipped these names, since their update key or its records changed
     /// later; empty if there are none.
@@ -76,6 +90,17 @@ extension [DomainName] {
 extension Revision {
     /// Whether the caller of the present request may undo the change.
     var isUndoableByCaller: Bool { !isUndone && !isFinal && (try? requireAccess()) != nil }
+
+    fileprivate func remedy(for misled: MisledName) -> String {
+        if case .zone(let apex)? = steps.first {
+            return "free that address first"
+                + commandHint(
+                    ", or run pipamctl zone undo \(apex) --replace and then correct that record")
+        }
+        let type = misled.address.address.isIPv4 ? "A" : "AAAA"
+        return "give the name another address"
+            + commandHint(": pipamctl record set \("\(misled.name)".shellWord) \(type) ADDRESS")
+    }
 
     /// Throws unless the caller may use the operation that made the change.
     fileprivate func requireAccess() throws(ControlError) {

@@ -130,6 +130,11 @@ struct ZoneEditOperations: Sendable {
         if plan.isEmpty {
             return PlannedEdit(nil, review, remarks: remarks)
         }
+        if !request.replace, let misled = MisledName.first(in: plan, state) {
+            throw ControlError(
+                misled,
+                remedy: "free that address first, or add --replace and then correct that record")
+        }
         // Refuses if a guest would lose a name without `replace`.
         let takesNames = request.replace || plan.takesNamesBack
         _ = try review.takesNames(replace: takesNames, isDryRun: request.dryRun)

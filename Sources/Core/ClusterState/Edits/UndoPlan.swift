@@ -25,7 +25,7 @@ struct UndoCheck {
     /// What later revisions have changed, unless they were undone.
     private let changedLater: Set<Refusal.Subject>
 
-    fileprivate init(_ revision: Revision, in state: ReplicatedState) {
+    init(_ revision: Revision, in state: ReplicatedState) {
         self.revision = revision
         self.state = state
         let later = state.revisions.filter { $0.order > revision.order }
