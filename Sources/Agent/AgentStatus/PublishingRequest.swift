@@ -15,6 +15,8 @@ package struct PublishingRequest: Hashable, Sendable {
         case write
         /// Approves the zones and writes what is due there; `isForced` ignores the brake.
         case approve(isForced: Bool)
+        /// Writes what is due in the approved zones, ignoring the brake.
+        case releaseBrake
         /// Adopts other people's records that equal ours. Without `writes`, only plans it.
         case adopt(writes: Bool)
         /// Removes our records, or only those in `only`. Without `writes`, only plans it.
@@ -48,7 +50,7 @@ package struct PublishingRequest: Hashable, Sendable {
     /// missing or wrong.
     package var comparesWithState: Bool {
         switch intent {
-        case .show, .write, .approve: true
+        case .show, .write, .approve, .releaseBrake: true
         case .adopt, .clean: false
         }
     }
@@ -60,7 +62,7 @@ package struct PublishingRequest: Hashable, Sendable {
     package var mayWrite: Bool {
         switch intent {
         case .show, .adopt(writes: false), .clean(_, writes: false): false
-        case .write, .approve, .adopt(writes: true), .clean(_, writes: true): true
+        case .write, .approve, .releaseBrake, .adopt(writes: true), .clean(_, writes: true): true
         }
     }
 }

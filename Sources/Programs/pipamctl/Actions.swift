@@ -54,9 +54,9 @@ struct Plan: AsyncParsableCommand {
 
         @Flag(
             help: """
-                Also carry out, once, the steps that the brake holds back. pipam's own zones are \
-                released together, so with --zone this works only if no other zone holds anything \
-                back.
+                Carry out, once, the steps that the brake holds back, and approve neither first \
+                plans nor settings. pipam's own zones are released together, so with --zone this \
+                works only if no other zone holds anything back.
                 """)
         var force = false
 

@@ -116,9 +116,9 @@ package struct PlanQuery: Hashable, Sendable {
 
 /// The body of `POST /v1/plan/apply`: an approval.
 package struct ApplyRequest: Hashable, Sendable {
-    /// Also carry out the steps that the brake holds back now. Later changes are held back as
-    /// before. If the brake holds back changes in several of pipam's own zones, they can be
-    /// released only together, without `zone`.
+    /// Carry out the steps that the brake holds back now, and approve neither first plans nor
+    /// settings. Later changes are held back as before. If the brake holds back changes in several
+    /// of pipam's own zones, they can be released only together, without `zone`.
     package var force: Bool
     /// Only this provider's zones; "pipam" for pipam's own zones, "settings" for settings that wait
     /// for approval; missing for everything.

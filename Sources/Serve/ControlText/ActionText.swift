@@ -16,7 +16,8 @@ extension ApplyAnswer {
             "PROVIDER", "ZONE", "DONE", "LEFT", "APPROVED", "PROBLEM", whole: ["ZONE"],
             message: (column: "PROBLEM", about: "ZONE"))
         for zone in zones {
-            let approval = zone.isNewlyApproved ? "now" : "before"
+            let approval =
+                zone.awaitsApproval == true ? "no" : zone.isNewlyApproved ? "now" : "before"
             table.append(
                 zone.provider, zone.zone, "\(zone.done)", "\(zone.left)",
                 zone.zone == Wording.nothing ? Wording.nothing : approval,

@@ -173,4 +173,16 @@ import Testing
         let insisting = ZoneUndoRequest(zone: "example.com.", replace: true)
         #expect(try await control.zoneEdits.undo(insisting).outcome == .done)
     }
+
+    // MARK: Commands that do no more than they say
+
+    @Test func forceLeavesSettingsWaiting() async throws {
+        var settings = try agent.cluster.settings()
+        settings.naming.mappings = []
+        try await agent.apply(.configure(settings))
+        try #require(await agent.stateStore.read { $0.pendingSettings != nil })
+        let answer = try await control.plans.apply(.init(force: true))
+        #expect(answer.settings == nil && answer.zones.map(\.provider) == ["settings"])
+        #expect(await agent.stateStore.read { $0.pendingSettings != nil })
+    }
 }

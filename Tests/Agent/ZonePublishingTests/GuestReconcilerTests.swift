@@ -59,6 +59,7 @@ import ZonePublishing
         let bench = try await Bench(isApproved: false)
         let report = await bench.perform(.write)
         #expect(report.zones.first?.objects?.steps.count == 3 && report.written == 0)
+        #expect(await bench.perform(.releaseBrake).zones.first?.isApproved == false)
         #expect(await bench.server.vms.isEmpty)
         // Guests that may not be written are not even read.
         _ = await bench.perform(.write, .pending)

@@ -101,17 +101,24 @@ struct PlanOperations: Sendable {
                 "no provider has the zone \(request.zone ?? "")",
                 remedy: "pipamctl plan show lists each provider's zones")
         }
+        if request.force, request.concernsAll, await store.read({ $0.pendingSettings != nil }) {
+            zones.append(
+                ApplyAnswer.AppliedZone(
+                    provider: PlanQuery.settingsProvider, zone: "-", isNewlyApproved: false,
+                    done: 0, left: 0, problem: "new settings wait for approval",
+                    remedy: "see pipamctl plan show, then run pipamctl plan apply"))
+        }
         return ApplyAnswer(
             zones: zones.sorted { ($0.provider, $0.zone) < ($1.provider, $1.zone) },
             settings: settings)
     }
 
-    /// Approves waiting settings, unless the request is about a provider or zone.
+    /// Approves waiting settings, unless the request is about a provider, a zone or the brake.
     private func applySettings(
         _ request: ApplyRequest
     ) async throws(ControlError) -> AppliedSettings? {
         let isMeant = request.provider == PlanQuery.settingsProvider
-        guard isMeant || (request.provider == nil && request.zone == nil) else { return nil }
+        guard isMeant || (request.concernsAll && !request.force) else { return nil }
         if !isMeant, await store.read({ $0.pendingSettings == nil }) { return nil }
         let held = try await settings.settle(isApproved: true)
         return AppliedSettings(version: held.version, names: held.names)
@@ -144,7 +151,7 @@ struct PlanOperations: Sendable {
         }
     }
 
-    /// Approves the plans of one provider.
+    /// Approves the plans of one provider, or with `force` releases its brake.
     ///
     /// - Parameter isAlone: the answer reports nothing else. Only then is it an error that the
     ///   provider does not answer, since an error would hide what was approved elsewhere.
@@ -160,7 +167,8 @@ struct PlanOperations: Sendable {
         }
         let report = await reconciler.perform(
             PublishingRequest(
-                .approve(isForced: request.force), .everything, zone: request.zone))
+                request.force ? .releaseBrake : .approve(isForced: false), .everything,
+                zone: request.zone))
         if isAlone, let failure = report.failure, report.zones.isEmpty {
             throw .unavailable(failure.reason, remedy: failure.remedy)
         }
@@ -188,4 +196,8 @@ struct PlanOperations: Sendable {
                 }
             }, addresses: addresses.map(hints.adding))
     }
+}
+
+extension ApplyRequest {
+    fileprivate var concernsAll: Bool { provider == nil && zone == nil }
 }

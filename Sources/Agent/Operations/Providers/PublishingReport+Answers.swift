@@ -19,12 +19,14 @@ extension PublishingReport {
     ) -> [ApplyAnswer.AppliedZone] {
         var applied = zones.map { zone in
             let problem = problem(in: zone, steps: zone.stepCount)
-            return ApplyAnswer.AppliedZone(
+            var applied = ApplyAnswer.AppliedZone(
                 provider: provider, zone: zone.zone,
                 isNewlyApproved: zone.isApproved && !approvedBefore.contains(zone.zone),
                 done: zone.written,
                 left: max(0, zone.stepCount - zone.written) + zone.heldCount + zone.conflictCount,
                 problem: problem?.message, remedy: problem?.remedy)
+            applied.awaitsApproval = zone.awaitsApproval ? true : nil
+            return applied
         }
         if let failure, zones.isEmpty {
             applied.append(
@@ -49,12 +51,22 @@ extension PublishingReport {
         if let failure, !zone.isPlanned || zone.written < steps {
             return (failure.reason, failure.remedy)
         }
+        if zone.awaitsApproval {
+            return (
+                "waits for its first approval",
+                "see pipamctl plan show, then run pipamctl plan apply"
+            )
+        }
         let conflicts = zone.conflictCount + zone.refused.count
         if conflicts > 0 { return (Wording.count(conflicts, "conflict"), "see pipamctl conflicts") }
         return zone.brake.map { reason in
             (reason.description, "if it is right, run pipamctl plan apply --force")
         }
     }
+}
+
+extension PublishingReport.ZoneReport {
+    fileprivate var awaitsApproval: Bool { !isApproved && isPlanned }
 }
 
 // MARK: - Plans in the API
@@ -117,7 +129,7 @@ extension PublishingReport {
             let subject = Problem.Subject.provider(provider, zone: zone.zone)
             if let obstacle = zone.obstacle {
                 problems.append(Problem(.providerZoneBlocked, subject, error: obstacle))
-            } else if !zone.isApproved, zone.isPlanned {
+            } else if zone.awaitsApproval {
                 problems.append(
                     Problem(
                         .providerZoneUnapproved, subject,

@@ -198,7 +198,7 @@ extension GuestReconciler {
             planRequest.only = []
         }
         switch request.intent {
-        case .show, .write, .approve: break
+        case .show, .write, .approve, .releaseBrake: break
         case .adopt: planRequest.purpose = request.undoes ? .undoAdoption : .adopt
         case .clean(let sets, _):
             planRequest.purpose = request.purges ? .purge : .clean

@@ -104,7 +104,7 @@ extension PublishingRequest {
     var isForced: Bool {
         switch intent {
         case .approve(let isForced): isForced
-        case .clean: true
+        case .releaseBrake, .clean: true
         case .show, .write, .adopt: false
         }
     }
@@ -130,7 +130,7 @@ extension RecordPlan {
     /// The plan with only those steps that the request is about.
     fileprivate func limited(to request: PublishingRequest) -> RecordPlan {
         switch request.intent {
-        case .show, .write, .approve, .clean(only: nil, _): self
+        case .show, .write, .approve, .releaseBrake, .clean(only: nil, _): self
         case .adopt: filtered { if case .adopt = $0 { true } else { false } }
         case .clean(let only?, _): filtered { only.contains($0.key) }
         }

@@ -21,6 +21,8 @@ extension ApplyAnswer {
         package let zone: String
         /// Whether this request approved the zone's first plan.
         package let isNewlyApproved: Bool
+        /// True if the zone's first plan is not approved, as `force` leaves it; otherwise missing.
+        package var awaitsApproval: Bool?
         /// Steps that were carried out.
         package let done: Int
         /// How many entries still differ, including conflicts and those that the brake holds.

@@ -19,8 +19,8 @@
  *   holder?: AddressHolder, others: AddressHolder[], is_conflict: boolean}} AddressRow
  * @typedef {{tags?: string[], reason?: string}} AddressTagsAnswer
  * @typedef {{version: number, names: number}} AppliedSettings
- * @typedef {{provider: string, zone: string, is_newly_approved: boolean, done: number,
- *   left: number, problem?: string, remedy?: string}} AppliedZone
+ * @typedef {{provider: string, zone: string, is_newly_approved: boolean, awaits_approval?: boolean,
+ *   done: number, left: number, problem?: string, remedy?: string}} AppliedZone
  * @typedef {{zones: AppliedZone[], settings?: AppliedSettings}} ApplyAnswer
  * @typedef {{addresses: string[], answer: string, time: number}} AskedAddresses
  * @typedef {{name: string, leads_to: string[], proposal: string}} CededName

@@ -86,9 +86,7 @@ export async function askToApprove(provider, zone) {
 export async function askToReleaseBrake(provider) {
   /** @type {PlanAnswer} */
   const answer = await get('/v1/plan', { provider });
-  const held = answer.plans.flatMap((plan) =>
-    stepsOf(plan.is_approved ? plan.held : [...plan.held, ...plan.groups]),
-  );
+  const held = answer.plans.flatMap((plan) => (plan.is_approved ? stepsOf(plan.held) : []));
   const act = () => apply({ provider, force: true }, answer, 'The changes have passed.');
   ask(
     `Let ${amount(held.length, 'change')} pass at ${provider}?`,

@@ -110,7 +110,8 @@ extension Home {
             try await addNetwork(proposed.name, proposed.prefix, proposed.domain)
         case .setAddress, .rename, .hide: return try await act(onGuestOf: problem)
         case .reviewPlan, .approve:
-            world.note("the operator runs: plan apply --force")
+            world.note("the operator runs: plan apply, and plan apply --force")
+            try await pipam.operate { try await $0.plans.apply(.init()) }
             try await pipam.operate { try await $0.plans.apply(.init(force: true)) }
         case .forgetMissing:
             books.missing = [:]
