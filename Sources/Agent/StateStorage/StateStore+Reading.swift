@@ -6,6 +6,7 @@ extension StateStore {
     /// Waits until everything that was committed before the call is applied here (Raft's
     /// ReadIndex).
     package func catchUp() async throws(StateStoreError) {
+        guard !isCopy else { return }
         guard let log, !isStopped else { throw .stopped }
         guard readers.count < Self.maximumReaders else { throw .busy }
         let index: UInt64

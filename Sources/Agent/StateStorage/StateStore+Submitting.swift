@@ -70,6 +70,7 @@ extension StateStore {
         async throws(StateStoreError) -> (receipt: Receipt, step: AppliedStep?)
     {
         guard !isStopped else { throw .stopped }
+        guard !isCopy else { return (applyToCopy(commands), nil) }
         try await waitUntilWritable()
         let encoded = try encode(commands)
         lastTicket += 1
@@ -94,6 +95,16 @@ extension StateStore {
             throw .interrupted(reason: reason)
         case .expired: throw log?.obstacle ?? .expired
         }
+    }
+
+    private func applyToCopy(_ commands: [Command]) -> Receipt {
+        var outcomes: [Outcome] = []
+        for command in commands {
+            let trial = state.trying(command)
+            state = trial.state
+            outcomes.append(trial.step.outcome)
+        }
+        return Receipt(index: state.index, outcomes: outcomes)
     }
 
     /// Encodes commands for the log. Throws if they are too large, or agents could not decode them.

@@ -106,7 +106,8 @@ package actor StateStore {
         self.publish = publish
     }
 
-    /// Holds a copy of a state, for plans that are only shown. It has no log, so it cannot change.
+    /// Holds a copy of a state, for plans that are only shown. It has no log: commands change
+    /// only the copy.
     package init(copy state: ReplicatedState) async {
         self.init(node: NodeID(high: 0, low: 0), incarnation: 0) { _ in }
         self.state = state

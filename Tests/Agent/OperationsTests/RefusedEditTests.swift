@@ -185,4 +185,11 @@ import Testing
         #expect(answer.settings == nil && answer.zones.map(\.provider) == ["settings"])
         #expect(await agent.stateStore.read { $0.pendingSettings != nil })
     }
+
+    @Test func commandsChangeOnlyTheCopyOfADryRun() async throws {
+        let copy = await StateStore(copy: agent.stateStore.state)
+        try await copy.propose([.pausePublishing(true)], atSeconds: agent.now)
+        #expect(await copy.read(\.isPublishingPaused))
+        #expect(await !agent.stateStore.read(\.isPublishingPaused))
+    }
 }

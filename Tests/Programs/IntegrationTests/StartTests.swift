@@ -69,6 +69,8 @@ import Testing
         #expect(second.errors.contains(text), "\(second)")
         let third = try pipam("reconcile", "--dry-run", configuration: configuration("10.2.0.0/16"))
         #expect(third.errors.contains(text), "\(third)")
+        let fourth = try pipam("health", configuration: configuration("10.0.0.0/8"))
+        #expect(!fourth.errors.contains(text), "the dry run has applied its settings: \(fourth)")
     }
 
     @Test func aFailureIsJSONWhereAnAnswerWouldBe() throws {

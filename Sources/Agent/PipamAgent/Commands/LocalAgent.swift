@@ -16,6 +16,16 @@ import ZonePublishing
 /// The parts of an agent that commands of `pipam` need while no agent runs: opens the log of a host
 /// that is the only member, reads guests on request and writes to providers.
 struct LocalAgent: Sendable {
+    /// What a command does with the settings of the file.
+    enum Mode {
+        /// It puts them into force first, as a starting agent does.
+        case applying
+        /// It does the same, but to a copy of the state, so that nothing lasts.
+        case dryRun
+        /// It leaves the cluster's settings in force.
+        case checking
+    }
+
     /// Carries out the commands.
     let control: Subjects
     /// A message about which settings are in force, if the file's differed from the cluster's;
@@ -28,10 +38,8 @@ struct LocalAgent: Sendable {
     /// Opens the log, which no agent may have open, and runs a command. Throws on a host with other
     /// members: its state may be out of date, and it could change nothing alone. A process of
     /// root's becomes the owner of the data directory first.
-    ///
-    /// - Parameter appliesSettings: the file's settings are put into force first.
     static func run<Answer: Sendable>(
-        _ loaded: ConfigurationFile.Loaded, appliesSettings: Bool, logger: Logger,
+        _ loaded: ConfigurationFile.Loaded, mode: Mode, logger: Logger,
         _ verb: @escaping @Sendable (LocalAgent) async throws -> Answer
     ) async throws -> Answer {
         try DataDirectory.becomeOwner(of: loaded.configuration.dataDirectory)
@@ -44,8 +52,11 @@ struct LocalAgent: Sendable {
             }
             group.addTask {
                 guard await runtime.isReady() else { return nil }
-                let note = try await settle(runtime, loaded, applies: appliesSettings)
-                return try await verb(try await LocalAgent(runtime, loaded, note))
+                try await catchUp(runtime)
+                var store = runtime.stateStore
+                if mode == .dryRun { store = await StateStore(copy: store.state) }
+                let note = try await settle(store, loaded, mode)
+                return try await verb(try await LocalAgent(runtime, store, loaded, note))
             }
             defer { group.cancelAll() }
             while let answer = try await group.next() {
@@ -55,11 +66,8 @@ struct LocalAgent: Sendable {
         }
     }
 
-    /// Waits until the state is current, and puts the file's settings into force, as a starting
-    /// agent does. Returns `settingsNote`.
-    private static func settle(
-        _ runtime: ClusterRuntime, _ loaded: ConfigurationFile.Loaded, applies: Bool
-    ) async throws -> String? {
+    /// Waits until the state is current. Throws if the cluster has other members.
+    private static func catchUp(_ runtime: ClusterRuntime) async throws {
         let members = await runtime.stateStore.read(\.members.count)
         guard members <= 1 else {
             throw CollectionFailure(
@@ -73,37 +81,45 @@ struct LocalAgent: Sendable {
             throw CollectionFailure(
                 reason: "this host is one of \(members) members; start its agent, then try again")
         }
+    }
+
+    /// Puts the file's settings into force in `store`, if the mode says so. Returns `settingsNote`.
+    private static func settle(
+        _ store: StateStore, _ loaded: ConfigurationFile.Loaded, _ mode: Mode
+    ) async throws -> String? {
         let whole = ClusterSettings(loaded.configuration)
-        let (settings, former, version) = await runtime.stateStore.read { state in
+        let (settings, former, version) = await store.read { state in
             (state.rules.readable(whole), state.fileSettings, state.settingsVersion)
         }
         guard settings != former else { return nil }
-        if applies {
-            try await runtime.stateStore.propose(
-                [.configure(settings)], atSeconds: WallClock.nowSeconds())
+        if mode != .checking {
+            try await store.propose([.configure(settings)], atSeconds: WallClock.nowSeconds())
         }
         // Before the first version there was nothing to differ from.
         guard version > 0, settings.withoutZoneChoices != former else { return nil }
         let keys = settings.differences(from: former).map(\.key).joined(separator: ", ")
-        let isInForce = await runtime.stateStore.read { $0.fileSettings == settings }
+        let isInForce = await store.read { $0.fileSettings == settings }
         let path = loaded.sharedPath ?? loaded.path
         let difference = "\(path) differs from the settings that the cluster agreed on: \(keys); "
-        guard applies else { return difference + "the agent applies the file when it starts" }
-        return difference
-            + (isInForce
-                ? "the file's settings are in force now"
-                : "the cluster's settings stay in force, since published names would disappear: "
-                    + "start the agent, then see pipamctl plan show")
+        let effect =
+            switch (mode, isInForce) {
+            case (.checking, _): "the agent applies the file when it starts"
+            case (.applying, true): "the file's settings are in force now"
+            case (.dryRun, true): "this shows what the file's settings would do, and applies none"
+            case (_, false):
+                "the cluster's settings stay in force, since published names would disappear: "
+                    + "start the agent, then see pipamctl plan show"
+            }
+        return difference + effect
     }
 
     private init(
-        _ runtime: ClusterRuntime, _ loaded: ConfigurationFile.Loaded,
+        _ runtime: ClusterRuntime, _ stateStore: StateStore, _ loaded: ConfigurationFile.Loaded,
         _ settingsNote: String?
     ) async throws {
         guard let cluster = runtime.current?.cluster else {
             preconditionFailure("a runtime is ready once it has a cluster")
         }
-        let stateStore = runtime.stateStore
         let (marks, interim) = await stateStore.read {
             ($0.markingCluster ?? cluster, $0.interimCluster)
         }

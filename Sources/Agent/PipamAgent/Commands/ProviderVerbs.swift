@@ -14,7 +14,8 @@ package enum ProviderVerbs {
     ) async throws -> ReconcileAnswer {
         let loaded = try load(path, environment, warn)
         guard let client = try runningAgent(loaded) else {
-            return try await runLocally(loaded, warn) { agent in
+            return try await runLocally(loaded, warn, request.dryRun ? .dryRun : .applying) {
+                agent in
                 try await agent.collect()
                 if resumes { _ = try await agent.control.providers.resume() }
                 return try await agent.control.providers.reconcile(request)
@@ -40,7 +41,7 @@ package enum ProviderVerbs {
         if let client = try runningAgent(loaded) {
             return try await client.answer(to: ProviderAPI.clean(request))
         }
-        return try await runLocally(loaded, warn) { agent in
+        return try await runLocally(loaded, warn, request.dryRun ? .dryRun : .applying) { agent in
             try await agent.control.providers.clean(request)
         }
     }
@@ -55,7 +56,7 @@ package enum ProviderVerbs {
             return try await client.answer(to: StatusAPI.health())
         }
         do {
-            let answer = try await runLocally(loaded, warn, appliesSettings: false) { agent in
+            let answer = try await runLocally(loaded, warn, .checking) { agent in
                 await agent.probe()
                 return try await agent.control.health.health()
             }
@@ -68,12 +69,12 @@ package enum ProviderVerbs {
 
     /// Runs a command without an agent, and says which settings count.
     private static func runLocally<Answer: Sendable>(
-        _ loaded: ConfigurationFile.Loaded, _ warn: (String) -> Void, appliesSettings: Bool = true,
+        _ loaded: ConfigurationFile.Loaded, _ warn: (String) -> Void, _ mode: LocalAgent.Mode,
         _ verb: @escaping @Sendable (LocalAgent) async throws -> Answer
     ) async throws -> Answer {
         typealias Outcome = (note: String?, result: Result<Answer, any Error>)
         let outcome = try await LocalAgent.run(
-            loaded, appliesSettings: appliesSettings, logger: logger
+            loaded, mode: mode, logger: logger
         ) { agent -> Outcome in
             do {
                 return (agent.settingsNote, .success(try await verb(agent)))
