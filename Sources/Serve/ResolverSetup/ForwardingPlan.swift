@@ -43,6 +43,8 @@ package struct ForwardingPlan: Hashable, Sendable {
     let hasOutsideAlias: Bool
     /// Other people's names at providers that lie in `zones`.
     let foreignNames: [ForeignNameList]
+    /// The networks whose reverse zones were asked for.
+    let guestsOnly: [CIDR]
 
     /// Selects the zones and agents for a recipe. Throws `unavailable` if there are no zones or no
     /// agents.
@@ -51,6 +53,7 @@ package struct ForwardingPlan: Hashable, Sendable {
     ///   forwards another reverse zone would lose the names that the router has for phones and
     ///   laptops.
     package init(_ answer: ForwardingAnswer, guestsOnly: [CIDR]) throws(ControlError) {
+        self.guestsOnly = guestsOnly
         let named = answer.zones.map { zone in
             Zone(
                 name: zone.name.undotted, isReverse: zone.isReverse, isSecure: zone.isSecure,

@@ -1,3 +1,5 @@
+package import Control
+import Inventory
 import TerminalText
 
 /// A resolver, VPN or computer that can send queries for our zones to the agents.
@@ -50,6 +52,21 @@ package enum ResolverKind: String, Codable, Hashable, Sendable, CaseIterable {
     /// The configuration to paste, with comments that say where it belongs.
     package func recipe(_ plan: ForwardingPlan) -> String {
         settings(plan).text(for: self, plan)
+    }
+
+    /// Why the recipe is not printed unless the operator insists: it is known to hide other
+    /// people's names at a provider. `nil` if it may be printed.
+    package func objection(to plan: ForwardingPlan) -> ControlError? {
+        // These two forward nothing themselves.
+        guard self != .noResolver, self != .wireGuard,
+            let hidden = plan.foreignNames.first(where: { ($0.count ?? 0) > 0 })
+        else { return nil }
+        let options = plan.guestsOnly.map { " --guests-only \($0)" }.joined()
+        return .conflict(
+            hidden.loss,
+            remedy: "if your resolver gets the zone from that server, leave it so, since pipam "
+                + "writes the guests' names there; to forward it all the same, run "
+                + "pipamctl resolver \(rawValue)\(options) --hide-provider-names")
     }
 
     private func settings(_ plan: ForwardingPlan) -> Recipe {

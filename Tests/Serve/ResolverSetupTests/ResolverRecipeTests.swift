@@ -70,6 +70,17 @@ import Testing
         #expect(all.contains("rfc2136"))
     }
 
+    @Test(arguments: ResolverKind.allCases, [4, nil] as [Int?])
+    func onlyARecipeThatIsKnownToHideNamesNeedsTheFlag(kind: ResolverKind, count: Int?) throws {
+        var answer = ForwardingAnswer(index: 1, zones: zones, servers: servers)
+        answer.foreignNames = [.init(provider: "powerdns", zone: "lab.internal.", count: count)]
+        let objection = kind.objection(to: try ForwardingPlan(answer, guestsOnly: []))
+        let command = "pipamctl resolver \(kind.rawValue) --hide-provider-names"
+        #expect(
+            objection.map { "\($0)".hasSuffix(command) }
+                == (count != nil && Self.forwarders.contains(kind) ? true : nil))
+    }
+
     @Test(arguments: ResolverKind.allCases)
     func aRecipeBeginsWithWhatToPasteAndTellsOfShortNames(kind: ResolverKind) throws {
         let text = try recipe(kind, guestsOnly: [])

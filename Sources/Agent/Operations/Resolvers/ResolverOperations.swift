@@ -51,8 +51,10 @@ struct ResolverOperations: Sendable {
         let plan = try ForwardingPlan(forwarding, guestsOnly: [])
         return RecipeListAnswer(
             index: forwarding.index,
-            recipes: ResolverKind.allCases.map {
-                .init(name: $0.rawValue, title: $0.title, text: $0.recipe(plan))
+            recipes: ResolverKind.allCases.map { kind in
+                let refusal = kind.objection(to: plan).map { "# Not shown, since \($0).\n" }
+                return .init(
+                    name: kind.rawValue, title: kind.title, text: refusal ?? kind.recipe(plan))
             })
     }
 

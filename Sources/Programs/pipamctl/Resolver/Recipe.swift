@@ -33,6 +33,9 @@ struct Recipe<Kind: RecipeKind>: AsyncParsableCommand {
             """, valueName: "network"))
     var guestsOnly: [GuestsOnly] = []
 
+    @Flag(help: "Print it even if the resolver would lose other people's names at a provider.")
+    var hideProviderNames = false
+
     func run() async throws {
         try await common.withClient { client in
             let call = ZoneAPI.forwarding()
@@ -40,6 +43,9 @@ struct Recipe<Kind: RecipeKind>: AsyncParsableCommand {
             let plan = try ForwardingPlan(
                 try call.answer(from: octets),
                 guestsOnly: common.json ? CIDR.allAddresses : guestsOnly.flatMap(\.networks))
+            if !common.json, !hideProviderNames, let objection = Kind.kind.objection(to: plan) {
+                throw objection
+            }
             let text = TableLayout.fitting { Kind.kind.recipe(plan) }
             try StandardStreams.emit(common.json ? octets : Array(text.utf8))
         }

@@ -128,6 +128,7 @@ extension Setup {
         do {
             let forwarding = try await client.answer(to: ZoneAPI.forwarding())
             let plan = try ForwardingPlan(forwarding, guestsOnly: guestsOnly)
+            if let objection = resolver.objection(to: plan) { throw objection }
             try StandardStreams.emit(TableLayout.fitting { resolver.recipe(plan) })
         } catch {
             StandardStreams.complain("pipamctl: \(error)")

@@ -48,7 +48,7 @@ package struct RecipeListAnswer: Codable, Hashable, Sendable {
         package let name: String
         /// The resolver's product name.
         package let title: String
-        /// What to paste, with comments.
+        /// What to paste, with comments; only a comment if that would hide names at a provider.
         package let text: String
 
         package init(name: String, title: String, text: String) {

@@ -97,15 +97,20 @@ struct Recipe {
 extension ForeignNameList {
     /// What forwarding the zone costs, and how to do without.
     fileprivate var warning: String {
+        "WARNING: \(loss). If your resolver gets the zone from that server, leave it so: pipam "
+            + "writes the guests' names there."
+    }
+
+    /// What forwarding the zone costs.
+    var loss: String {
         let more = (count ?? 0) > examples.count ? " and others" : ""
         let names = count.map {
             "has \(Wording.count($0, "name")) in it that pipam did not write: "
                 + examples.map(\.undotted).joined(separator: ", ") + more
         }
-        return "WARNING: this forwards \(zone.undotted) to pipam, but the provider \(provider) "
+        return "this forwards \(zone.undotted) to pipam, but the provider \(provider) "
             + (names ?? "may have other people's names in it")
-            + ". They would no longer get that server's answers. If your resolver gets the zone "
-            + "from that server, leave it so: pipam writes the guests' names there."
+            + ". They would no longer get that server's answers"
     }
 }
 

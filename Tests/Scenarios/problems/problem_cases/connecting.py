@@ -153,11 +153,14 @@ def advice_knows_the_installation(lab):
 
     lab.proxmox.configure({"dns": {"zones": [COMPANY]}})
 
+    recipe = "pipamctl resolver unbound"
+
     def warns():
         host.run("pipamctl plan apply", status=(0, 2))
-        return f"mail.{COMPANY}" in host.run("pipamctl resolver unbound").split("server:")[0]
+        return f"mail.{COMPANY}" in host.run(f"{recipe} --hide-provider-names").split("server:")[0]
 
     wait("a recipe warns first that the mail server would be lost", warns)
+    host.run(recipe, refused=f"{recipe} --hide-provider-names")
 
 
 @case(bare=True, hosts=1)
