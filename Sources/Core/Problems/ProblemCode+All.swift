@@ -23,7 +23,8 @@ extension ProblemCode {
         providerBrake, providerZoneWarning, providerConflict, providerDrift, providerZoneLeft,
         providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent, dsMismatch,
         signaturesEnding, keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift,
-        addressInUseTwice, tokenMissing, listeningFailed, publishingPaused, guestsNotRecorded,
+        networkLimitExceeded, addressInUseTwice, tokenMissing, listeningFailed, publishingPaused,
+        guestsNotRecorded,
         resolverFailing, secondaryLagging, firewallLimits, addressContested, guestsNotBack,
         addressUsedByDevice, tooManyDevices, guestAddressContradicted,
         guestAddressDoubted, guestAddressRefused, guestAddressSilent, guestDHCPUnanswered,
@@ -415,6 +416,10 @@ extension ProblemCode {
         "network_drift", .error, .network, title: "NIC not connected as set",
         "A guest's NIC is not connected as configured.",
         remedies: "`pipamctl topology` lists the differences")
+    package static let networkLimitExceeded = Self(
+        "network_limit_exceeded", .error, .network, title: "Too many subnets or addresses",
+        "SDN has more vnets or subnets than pipam reads, or a host has more addresses.",
+        remedies: "give their gateways and ranges with `pipamctl network set`, then mute it")
     package static let addressInUseTwice = Self(
         "address_in_use_twice", .error, .network, title: "Address in use twice",
         "A running guest has another guest's or a host's address.",

@@ -7,6 +7,8 @@ package struct ProblemRegistry: Sendable {
         case nameServer, certificateFiles, controlSocket, webSocket, metrics
         case smartProxy, smartProxyCertificates, dhcpFiles
         case configuration, api, observer, listening, guestReports, addressTags
+        /// Reports what the observer leaves out, since there is too much of it.
+        case hostLimits
         /// Checks the cluster, the zones and the clock.
         case state
         /// Checks all guests.

@@ -49,6 +49,7 @@ struct HostModel {
             node: files.node ?? "", links: addressedLinks, hasPendingChanges: hasPendingChanges)
         let further = allAddresses.subtracting(host.links.flatMap(\.addresses).map(\.address))
         host.furtherAddresses = Array(further.sorted().prefix(HostLinks.maximumFurtherAddresses))
+        host.exceedsLimit = further.count > host.furtherAddresses.count
         return host
     }
 

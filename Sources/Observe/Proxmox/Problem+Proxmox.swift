@@ -77,3 +77,35 @@ extension Problem {
             remedies: ["see what its agent reports: `qm agent \(vmid) network-get-interfaces`"])
     }
 }
+
+extension Problem {
+    /// The problem that SDN has more vnets or subnets than are kept.
+    package static var tooManySubnets: Problem {
+        Problem(
+            .networkLimitExceeded, .agent,
+            """
+            Proxmox's SDN has more than \(Network.limit) vnets or subnets; pipam knows no gateway \
+            or DHCP range of the last ones by name
+            """,
+            remedies: [
+                """
+                give them where you claim addresses: `pipamctl network set PREFIX --allow-unknown \
+                --gateway ADDRESS --dhcp FIRST-LAST`
+                """, "or remove unused ones in Proxmox",
+            ])
+    }
+
+    /// The problem that a host has more further addresses than are kept.
+    package static func tooManyHostAddresses(on host: String) -> Problem {
+        Problem(
+            .networkLimitExceeded, .host(host),
+            """
+            \(host) has more than \(HostLinks.maximumFurtherAddresses) further addresses; claims \
+            may get the highest ones
+            """,
+            remedies: [
+                "reserve them: `pipamctl network set NETWORK --reserved FIRST-LAST`",
+                "or remove unused ones from the host",
+            ])
+    }
+}

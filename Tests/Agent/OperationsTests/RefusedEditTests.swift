@@ -192,4 +192,21 @@ import Testing
         #expect(await copy.read(\.isPublishingPaused))
         #expect(await !agent.stateStore.read(\.isPublishingPaused))
     }
+
+    @Test func anExcessOfSubnetsIsNoticedAndNotStored() async throws {
+        let subnets = try (0...Network.limit).map { number in
+            SDNLayout.Subnet(
+                vnet: "lab", prefix: try #require(CIDR("10.\(number / 256).\(number % 256).0/24")),
+                gateway: nil, dhcpRanges: [])
+        }
+        let vnets = ["lab": SDNLayout.VNet(zone: "zone", vlan: nil)]
+        #expect(!SDNLayout(vnets: vnets, subnets: subnets.dropLast()).exceedsLimit)
+        let report = SDNReport(layout: SDNLayout(vnets: vnets, subnets: subnets))
+        #expect(report.layout?.exceedsLimit == true)
+        let changes = { @Sendable (state: ReplicatedState) in
+            state.sdn.changes(by: report, routingDomains: [:], rules: state.rules)
+        }
+        let first = changes(await agent.stateStore.state)
+        #expect(first.map { $0.layout?.exceedsLimit } == [false])
+    }
 }

@@ -85,6 +85,17 @@ import Testing
         #expect(refusedContents > 0)
     }
 
+    @Test(arguments: [false, true])
+    func anExcessOfAddressesReachesTheAgent(isExcess: Bool) throws {
+        var model = HostModel()
+        let numbers = 0..<HostLinks.maximumFurtherAddresses + (isExcess ? 1 : 0)
+        model.allAddresses = Set(numbers.compactMap { IPAddress("10.0.\($0 / 256).\($0 % 256)") })
+        #expect(model.hostLinks.exceedsLimit == isExcess)
+        var decoder = FrameDecoder()
+        decoder.append(HostFrame.links(model.hostLinks).encoded(number: 0))
+        #expect(try decoder.next() == .links(model.hostLinks))
+    }
+
     @Test func aPictureIsWholeAtItsEnd() {
         var picture = HostPicture()
         for frame in Self.frames[..<5] { _ = picture.apply(frame) }

@@ -236,6 +236,7 @@ package struct HostWatch: Sendable {
         let isChanged = parts.set(problems ?? [], of: .observer)
         let captureProblem = view.withValues { $0.picture.listeningProblem }
         parts.set(captureProblem.map { [.listeningFailed(reason: $0)] } ?? [], of: .listening)
+        parts.set(view.withValues { $0.picture.excesses }, of: .hostLimits)
         if let reason {
             guard isChanged else { return }
             logger.warning(
@@ -246,6 +247,14 @@ package struct HostWatch: Sendable {
             }
             parts.update { $0.host = .init(lastHeardSeconds: WallClock.nowSeconds()) }
         }
+    }
+}
+
+extension HostPicture {
+    /// The problems of what the observer has left out.
+    var excesses: [Problem] {
+        (sdn.layout?.exceedsLimit == true ? [.tooManySubnets] : [])
+            + (links?.exceedsLimit == true ? [.tooManyHostAddresses(on: node)] : [])
     }
 }
 

@@ -33,6 +33,7 @@ extension DerivationRules {
     /// A host's links as this level stores them.
     package func readable(_ links: HostLinks) -> HostLinks {
         var links = links
+        links.exceedsLimit = false
         if !tracesLinks {
             links.furtherAddresses = []
             for index in links.links.indices { links.links[index].forwarding = nil }
@@ -73,6 +74,8 @@ extension DerivationRules {
 
     /// The SDN's vnets and subnets as this level stores them.
     func readable(_ layout: SDNLayout) -> SDNLayout {
+        var layout = layout
+        layout.exceedsLimit = false
         guard !ignoresOrphanedSDNEntries else { return layout }
         let vnets = layout.vnets.mapValues { SDNLayout.VNet(zone: $0.zone, vlan: $0.vlan) }
         return SDNLayout(vnets: vnets, subnets: layout.subnets)

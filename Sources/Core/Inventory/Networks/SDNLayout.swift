@@ -40,17 +40,20 @@ package struct SDNLayout: Hashable, Sendable {
     package let subnets: [Subnet]
     /// Routing domains, keyed by the name of a bridge, VLAN ("vmbr0.20"), vnet or zone.
     package var routingDomains: [String: RoutingDomain] = [:]
+    /// Whether vnets or subnets were left out, since there are too many. It is not stored.
+    package var exceedsLimit: Bool
 
     /// Keeps the first `Network.limit` vnets and subnets. Of two subnets with the same vnet and
     /// prefix, the earlier one counts.
     package init(vnets: [String: VNet] = [:], subnets: [Subnet] = []) {
-        let kept = vnets.filter { Self.isName($0.key) && Self.isName($0.value.zone) }
-            .sorted { $0.key < $1.key }.prefix(Network.limit)
+        let named = vnets.filter { Self.isName($0.key) && Self.isName($0.value.zone) }
+        let kept = named.sorted { $0.key < $1.key }.prefix(Network.limit)
         let vnets = Dictionary(uniqueKeysWithValues: kept.map { ($0.key, $0.value) })
         var seen: [String: Set<CIDR>] = [:]
         let single = subnets.filter {
             vnets[$0.vnet] != nil && seen[$0.vnet, default: []].insert($0.prefix).inserted
         }
+        exceedsLimit = max(named.count, single.count) > Network.limit
         self.vnets = vnets
         self.subnets = Array(
             single.sorted { ($0.vnet, $0.prefix) < ($1.vnet, $1.prefix) }.prefix(Network.limit))

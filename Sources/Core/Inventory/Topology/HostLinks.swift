@@ -26,6 +26,8 @@ package struct HostLinks: Hashable, Sendable {
     /// The host's addresses that none of `links` lists, such as that of a NIC for backups, sorted.
     /// They only keep claims away. Empty before level 8.
     package var furtherAddresses: [IPAddress] = []
+    /// Whether further addresses were left out, since there are too many. It is not stored.
+    package var exceedsLimit = false
 
     /// The maximum number of links kept, the first by name: a host may have one for each SDN vnet.
     package static let maximumLinks = 2048

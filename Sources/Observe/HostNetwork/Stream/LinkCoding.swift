@@ -17,6 +17,7 @@ extension FrameWriter {
             if let forwarding = link.forwarding { writer.put(forwarding) }
         }
         put(links.furtherAddresses) { $0.put($1) }
+        put(links.exceedsLimit)
     }
 
     private mutating func put(_ forwarding: LinkForwarding) {
@@ -66,6 +67,7 @@ extension FrameReader {
         }
         var host = HostLinks(node: node, links: links, hasPendingChanges: hasPendingChanges)
         host.furtherAddresses = try list { reader throws(FrameError) in try reader.ip() }
+        host.exceedsLimit = try flag()
         return host
     }
 

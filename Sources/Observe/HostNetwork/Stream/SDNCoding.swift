@@ -13,6 +13,7 @@ extension FrameWriter {
             writer.put(subnet.gateway?.description ?? "")
             writer.put(subnet.dhcpRanges) { $0.put($1.description) }
         }
+        put(layout.exceedsLimit)
     }
 
     /// Appends an IPAM entry in at most 118 bytes, so that `SDNEntry.limit` entries fit a frame.
@@ -33,7 +34,9 @@ extension FrameReader {
                 lacksDHCP: try reader.flag())
         }
         let subnets = try list { reader throws(FrameError) in try reader.subnet() }
-        return SDNLayout(vnets: vnets, subnets: subnets)
+        var layout = SDNLayout(vnets: vnets, subnets: subnets)
+        layout.exceedsLimit = try flag()
+        return layout
     }
 
     private mutating func subnet() throws(FrameError) -> SDNLayout.Subnet {

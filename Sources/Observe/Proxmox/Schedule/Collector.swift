@@ -347,7 +347,8 @@ struct Collector {
             collection.sdn = subnets.report(topology.sdn, seesAll: permissions?.seesSDN ?? false)
         }
         let crowded = guests.filter(\.value.isCrowded).keys.map(Problem.tooManyAddresses)
-        collection.problems = survey.problems.union(crowded).sorted()
+        let excess = collection.sdn?.layout?.exceedsLimit == true ? [Problem.tooManySubnets] : []
+        collection.problems = survey.problems.union(crowded).union(excess).sorted()
         self.survey = nil
     }
 

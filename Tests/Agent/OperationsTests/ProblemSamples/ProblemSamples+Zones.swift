@@ -2,6 +2,7 @@ import ClusterState
 import Inventory
 import Planning
 import Problems
+import Proxmox
 import Records
 import ResolverSetup
 import Testing
@@ -113,7 +114,7 @@ extension ProblemSamples {
         let network = CIDR("10.77.0.0/24")
         let domains = try (name("media.example.com"), name("example.com"))
         return [
-            .networkNotApplied(on: ["pve3"]),
+            .networkNotApplied(on: ["pve3"]), .tooManySubnets, .tooManyHostAddresses(on: "pve1"),
             .networkSplit(
                 count: 1, labels: "both (VM 255)", networks: "10.0.8.0/24 and fd00:8::/64",
                 domains: domains,

@@ -60,6 +60,20 @@ def an_entry_follows_its_device(lab):
     problem.ends()
 
 
+@case('network_limit_exceeded')
+def a_host_loses_its_many_addresses(lab):
+    host = lab.leader
+    addresses = [f'10.88.{number // 250}.{number % 250 + 1}/32' for number in range(1030)]
+    host.ip(*(f'address add {address} dev lo' for address in addresses))
+    problem = lab.see('network_limit_exceeded', on=[host], words='further addresses')
+    chosen = {'NETWORK': '10.77.0.0/24', 'FIRST-LAST': '10.77.0.250-10.77.0.251'}
+    problem.type('pipamctl network set NETWORK --reserved FIRST-LAST', host, **chosen)
+    host.run('pipamctl undo --yes')
+    problem.says('remove unused ones')
+    host.ip(*(f'address delete {address} dev lo' for address in addresses))
+    problem.ends()
+
+
 @case('too_many_devices', slow=True)
 def a_flood_ends(lab):
     flood = [
