@@ -1412,6 +1412,9 @@ package nonisolated struct MessageEdit: Sendable {
     /// Data to add to own record sets. From level 5 on.
     package var records: [MessageStaticSet] = []
 
+    /// The networks that get an import's DHCP pools. From level 9 on.
+    package var networks: [MessageChangeNetwork] = []
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package nonisolated struct Change: Sendable {
@@ -9944,7 +9947,7 @@ nonisolated extension MessageEdit: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension MessageEdit.Entries: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageEdit.protoMessageName + ".Entries"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}changes\0\u{1}claim\0\u{1}expected\0\u{2}\u{7}records\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}changes\0\u{1}claim\0\u{1}expected\0\u{2}\u{7}records\0\u{2}\u{1e}networks\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -9956,6 +9959,7 @@ nonisolated extension MessageEdit.Entries: SwiftProtobuf.Message, SwiftProtobuf.
       case 2: try { try decoder.decodeSingularMessageField(value: &self._claim) }()
       case 3: try { try decoder.decodeSingularFixed32Field(value: &self._expected) }()
       case 10: try { try decoder.decodeRepeatedMessageField(value: &self.records) }()
+      case 40: try { try decoder.decodeRepeatedMessageField(value: &self.networks) }()
       default: break
       }
     }
@@ -9978,6 +9982,9 @@ nonisolated extension MessageEdit.Entries: SwiftProtobuf.Message, SwiftProtobuf.
     if !self.records.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.records, fieldNumber: 10)
     }
+    if !self.networks.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.networks, fieldNumber: 40)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -9986,6 +9993,7 @@ nonisolated extension MessageEdit.Entries: SwiftProtobuf.Message, SwiftProtobuf.
     if lhs._claim != rhs._claim {return false}
     if lhs._expected != rhs._expected {return false}
     if lhs.records != rhs.records {return false}
+    if lhs.networks != rhs.networks {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -41,7 +41,7 @@ extension ReplicatedState {
         case .configure(let settings, let terms): return configure(settings, terms)
         case .settleSettings(let version, let isApproved):
             return settleSettings(version: version, isApproved: isApproved)
-        case .changeNetwork(let change): return apply(change)
+        case .changeNetwork(let change): return apply([change])
         case .edit(let edit): return apply(edit, of: command, by: node)
         case .reportHosts(let reported):
             hosts = merged(reported)

@@ -335,6 +335,12 @@ package struct DerivationRules: Hashable, Sendable {
     /// naming an address leaves a zone's own record there, and a new note adds no PTR record.
     package var keepsEntryRecords: Bool { level >= Level.v080 }
 
+    /// A claim gets a destroyed guest's address only when no other is left.
+    package var sparesDestroyedGuests: Bool { level >= Level.v090 }
+
+    /// An import of entries records its DHCP pools in the same edit.
+    package var importsPools: Bool { level >= Level.v090 }
+
     /// A restore keeps a claim whose network spans several in which the backup has the same key,
     /// and a confirmed claim of the backup whose address is on offer to its key in another pool.
     package var restoresOverlappingClaims: Bool { level >= Level.v080 }

@@ -1,10 +1,13 @@
+import ClusterState
 import Control
+import Inventory
+import StateStorage
 import Testing
 
 @testable import AgentTestSupport
 @testable import Operations
 
-/// An import lists the pools of a DHCP server until they are recorded.
+/// An import records the pools of a DHCP server, and lists those that it cannot.
 @Suite struct ImportedPoolTests {
     private static let files = [
         "range dynamic-bootp 10.0.0.100 10.0.0.199;\nhost a { fixed-address 10.0.0.2; }",
@@ -41,17 +44,6 @@ import Testing
           start = "10.0.0.100"
           end = "10.0.0.199"
         """,
-        """
-        config dhcp lan
-          option interface lan
-          option limit 100
-        config dhcp wan
-          option interface wan
-          option ignore 1
-        config host
-          option name a
-          option ip 10.0.0.2
-        """,
         "/ip pool\nadd name=p ranges=10.0.0.100-10.0.0.199\n"
             + "/ip dns static\nadd name=a address=10.0.0.2",
         """
@@ -62,21 +54,102 @@ import Testing
         """,
     ]
 
-    @Test(arguments: files) func theCommandKeepsThePoolsThatAreKnown(file: String) async throws {
-        let (control, alone) = try await Subjects.sample()
-        defer { withExtendedLifetime(alone) {} }
+    private static let known = "10.0.0.50-10.0.0.59"
+    private static let pool = "10.0.0.100-10.0.0.199"
+
+    /// An agent with the network `home`, which has the pool `known`.
+    private func home(level: UInt32? = nil) async throws -> (Subjects, AloneKeeper) {
+        let (control, alone) = try await Subjects.sample(level: level)
         var request = NetworkRequest(network: "home")
         request.prefix = "10.0.0.0/24"
-        request.dhcp = ["10.0.0.50-10.0.0.59"]
+        request.dhcp = [Self.known]
         _ = try await control.networkEdits.add(request)
-        let pools = {
+        return (control, alone)
+    }
+
+    private func pools(_ alone: AloneKeeper) async -> [String] {
+        await alone.stateStore.read {
+            $0.networks.all().flatMap(\.network.dhcpRanges).map(\.description)
+        }
+    }
+
+    @Test(
+        arguments: files + [
+            "dhcp-range=10.0.0.100,10.0.0.199",
+            "subnet 10.0.0.0 netmask 255.255.255.0 {\n  range 10.0.0.100 10.0.0.199;\n}\n",
+        ])
+    func oneUndoTakesBackThePoolAndTheEntries(file: String) async throws {
+        let (control, alone) = try await home()
+        let answer = try await control.importList(file)
+        #expect(await pools(alone) == [Self.known, Self.pool])
+        #expect(answer.changes.contains { $0.to.joined().contains(Self.pool) })
+        #expect(!answer.warnings.contains { $0.contains(Self.pool) })
+        #expect(try await control.importList(file).edit?.outcome == .unchanged)
+        _ = try await control.undo.undo(UndoRequest(index: try #require(answer.edit?.undo)))
+        #expect(await pools(alone) == [Self.known])
+        #expect(await alone.stateStore.read(\.ownEntries.isEmpty))
+    }
+
+    @Test func thePoolsOfSeveralNetworksAreOneChange() async throws {
+        let (control, alone) = try await home()
+        var request = NetworkRequest(network: "guests")
+        request.prefix = "10.0.1.0/24"
+        _ = try await control.networkEdits.add(request)
+        let answer = try await control.importList(
+            "dhcp-range=10.0.0.100,10.0.0.199\ndhcp-range=10.0.1.10,10.0.1.19\n")
+        #expect(await pools(alone) == [Self.known, Self.pool, "10.0.1.10-10.0.1.19"])
+        let undo = UndoRequest(index: try #require(answer.edit?.undo))
+        request.description = "later"
+        let later = try await control.networkEdits.set(request)
+        await #expect(throws: ControlError.self) { try await control.undo.undo(undo) }
+        _ = try await control.undo.undo(UndoRequest(index: try #require(later.edit?.undo)))
+        _ = try await control.undo.undo(undo)
+        #expect(await pools(alone) == [Self.known])
+    }
+
+    @Test(arguments: [
+        files[2].replacing("<enable/>", with: ""),
+        files[6].replacing("true", with: "false"),
+        files[7] + "\n/ip dhcp-server\nadd address-pool=p disabled=yes name=s",
+        "# jan/02/2024 10:00:00 by RouterOS 6.49.10\n/ip dhcp-server\nadd address-pool=p name=s\n"
+            + files[7],
+        files[8].replacing("true", with: "false"),
+    ])
+    func theListHasThePoolOfAServerThatIsOff(file: String) async throws {
+        let (control, alone) = try await home()
+        let warnings = try await control.importList(file).warnings
+        #expect(warnings.contains { $0.contains(Self.pool) && $0.hasSuffix("its server is off") })
+        #expect(await pools(alone) == [Self.known])
+    }
+
+    /// OpenWrt does not name the network, and 0.8.0 cannot read the command.
+    @Test(arguments: [
+        (
+            """
+            config dhcp lan
+              option interface lan
+              option limit 100
+            config dhcp wan
+              option interface wan
+              option ignore 1
+            config host
+              option name a
+              option ip 10.0.0.2
+            """, Level.v090
+        ), (files[0], Level.v080),
+    ])
+    func theCommandKeepsThePoolsThatAreKnown(file: String, level: UInt32) async throws {
+        let (control, alone) = try await home(level: level)
+        let advice = {
             try await control.importList(file).warnings.filter { $0.contains("DHCP pool") }
         }
-        let command = "pipamctl network set home --dhcp 10.0.0.50-10.0.0.59,10.0.0.100-10.0.0.199"
-        #expect(try await pools().map { $0.suffix(command.count) } == [command[...]])
-        request.dhcp = ["10.0.0.100-10.0.0.199"]
+        let command = "pipamctl network set home --dhcp \(Self.known),\(Self.pool)"
+        #expect(try await advice().map { $0.suffix(command.count) } == [command[...]])
+        #expect(await pools(alone) == [Self.known])
+        var request = NetworkRequest(network: "home")
+        request.dhcp = [Self.pool]
         _ = try await control.networkEdits.set(request)
-        #expect(try await pools() == [])
+        #expect(try await advice() == [])
     }
 
     @Test func aPoolIsNamedWithoutItsNetworkAndWithoutLeases() async throws {

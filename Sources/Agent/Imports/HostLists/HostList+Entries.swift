@@ -20,6 +20,7 @@ extension HostList {
             records = settings.records + settings.furtherRecords
             report = settings.omissions
             pools = settings.pools
+            if records.isEmpty, !settings.hasHostLists { try requirePools() }
             if records.isEmpty { return }
         } else {
             try self.init(octets, columns: columns)
@@ -61,15 +62,19 @@ extension HostList {
             throw .invalid(error.problem, remedy: "correct it; a name with * needs quotes")
         }
         guard let read else { return nil }
-        if read.hasHostLists || !read.records.isEmpty || !read.furtherRecords.isEmpty {
-            return read
-        }
-        guard read.isRecognised else { return nil }
-        throw noHosts(remark: read.omissions.warnings.first, read.pools)
+        let hasHosts = read.hasHostLists || !read.records.isEmpty || !read.furtherRecords.isEmpty
+        return hasHosts || read.isRecognised ? read : nil
+    }
+
+    /// Throws if settings without hosts have no pool either.
+    mutating func requirePools() throws(ControlError) {
+        let refusal = Self.noHosts(remark: report.warnings.first, pools.filter(\.isInUse))
+        guard !pools.isEmpty else { throw refusal }
+        lackOfHosts = refusal
     }
 
     /// The refusal of settings without hosts, with the first remark about them, and their pools.
-    static func noHosts(remark: String?, _ pools: [DHCPPool] = []) -> ControlError {
+    private static func noHosts(remark: String?, _ pools: [DHCPPool] = []) -> ControlError {
         let advice = pools.prefix(Network.rangeLimit).map {
             "; to record the DHCP pool \($0), give all pools of its network: "
                 + "pipamctl network set NETWORK --dhcp \($0.argument(among: pools))"

@@ -1,4 +1,4 @@
-import Control
+package import Control
 import Documents
 package import Inventory
 import ZoneFiles
@@ -13,6 +13,8 @@ package struct HostList: Sendable {
     package private(set) var ranges: [AddressRange] = []
     /// The pools in a DHCP server's settings.
     package internal(set) var pools: [DHCPPool] = []
+    /// For settings with nothing but pools, the refusal in case none of them can be recorded.
+    package internal(set) var lackOfHosts: ControlError?
     /// Rows that have only an address and a `secondName`. Only `zone import` uses them.
     private(set) var unnamed: [ListedHost] = []
     /// The rows that have a record type.

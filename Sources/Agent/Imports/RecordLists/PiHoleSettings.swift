@@ -71,11 +71,11 @@ struct PiHoleSettings {
         let further = items(of: lines).compactMap {
             NamingLine($0.text ?? "", number: $0.line).pool
         }
-        guard dhcp?["active"]?.value != .boolean(false), let start = dhcp?["start"],
+        guard let start = dhcp?["start"],
             let own = DHCPPool(
                 ends: [start, dhcp?["end"]].map { $0?.text ?? "" }, line: start.line)
         else { return further }
-        return [own] + further
+        return [own.served(dhcp?["active"]?.value != .boolean(false))] + further
     }
 
     /// Parses one section alone: others have fractions, which pipam's TOML reader refuses.

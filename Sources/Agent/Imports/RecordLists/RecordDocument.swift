@@ -38,10 +38,11 @@ struct RecordDocument {
         let documents = try YAMLDocument.readTexts(octets, maximumNodes: Self.maximumValues)
         for document in documents { gather(document, name: nil) }
         if let dhcp = documents.first?["dhcp"], case .table(let entries) = dhcp.value,
-            !DocumentFields(entries).isDisabled, let start = dhcp["dhcpv4"]?["range_start"]
+            let start = dhcp["dhcpv4"]?["range_start"]
         {
             let ends = [start, dhcp["dhcpv4"]?["range_end"]].map { $0?.text ?? "" }
-            pool = DHCPPool(ends: ends, line: start.line)
+            pool = DHCPPool(ends: ends, line: start.line)?
+                .served(!DocumentFields(entries).isDisabled)
         }
         if let root = documents.first, root["dns"]?["upstream_dns"] != nil,
             case .table(let parts) = root.value

@@ -20,6 +20,7 @@ struct RouterExport {
     private static let headOctets = 2_048
     private static let leaseMenus = ["/ip dhcp-server lease", "/ip/dhcp-server/lease"]
     private static let poolMenus = ["/ip pool", "/ip/pool"]
+    private static let serverMenus = ["/ip dhcp-server", "/ip/dhcp-server"]
     private static let menus = ["/ip dns static", "/ip/dns/static"] + leaseMenus + poolMenus
     /// The settings that hold the data, in the order of a zone file. Old versions write no type.
     private static let forms: [(type: String, numbers: [String], target: String)] = [
@@ -34,6 +35,7 @@ struct RouterExport {
         let hasMenu = lines.contains { menu($0) != nil }
         guard hasMenu || lines.contains(where: { $0.hasPrefix("add ") }) else { return nil }
         var present = hasMenu ? nil : Self.menus.first
+        let idlePools = Self.idlePools(in: lines)
         for (line, entry) in Self.entries(lines) {
             var text = entry
             if text.hasPrefix("/") {
@@ -44,6 +46,7 @@ struct RouterExport {
             let settings = Self.settings(of: text)
             if Self.poolMenus.contains(present) {
                 pools += DHCPPool.all(in: settings["ranges"] ?? "", line: line)
+                    .map { $0.served(!idlePools.contains(settings["name"] ?? "")) }
             } else if settings["disabled"] == "yes" {
                 omit(settings, line: line, since: "it is disabled")
             } else if Self.leaseMenus.contains(present) || settings["mac-address"] != nil {
@@ -53,6 +56,24 @@ struct RouterExport {
             }
         }
         nameLeases()
+    }
+
+    /// The names of the pools whose DHCP servers are all disabled.
+    private static func idlePools(in lines: [String]) -> Set<String> {
+        // An export leaves out default values, and RouterOS 6 makes a new server disabled.
+        let usual = lines.prefix(5).contains { $0.contains("by RouterOS 6.") } ? "yes" : "no"
+        var isServers = false
+        var isServed: [String: Bool] = [:]
+        for (_, entry) in entries(lines) {
+            if entry.hasPrefix("/") { isServers = serverMenus.contains(where: entry.hasPrefix) }
+            guard isServers, entry.contains("address-pool=") else { continue }
+            let settings = settings(of: entry)
+            let isOn = settings["disabled"] ?? usual != "yes"
+            if let pool = settings["address-pool"] {
+                isServed[pool] = isServed[pool] == true || isOn
+            }
+        }
+        return Set(isServed.filter { !$0.value }.keys)
     }
 
     /// Whether a file is the usual table of `/ip dhcp-server lease print`. Read as a hosts file, it

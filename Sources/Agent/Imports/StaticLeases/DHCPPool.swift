@@ -12,6 +12,20 @@ package struct DHCPPool: Hashable, Sendable {
 
     package let line: Int
     package let extent: Extent
+    /// `false` if the settings say that its server is off.
+    package private(set) var isInUse = true
+
+    init(line: Int, extent: Extent) {
+        self.line = line
+        self.extent = extent
+    }
+
+    /// The pool as that of a server which is on or off.
+    func served(_ isOn: Bool) -> DHCPPool {
+        var pool = self
+        pool.isInUse = isOn
+        return pool
+    }
 }
 
 extension DHCPPool: CustomStringConvertible {

@@ -101,20 +101,23 @@ enum FirewallSettings {
         }
     }
 
-    /// The pools of the DHCP servers that are on.
     private static func pools(in section: XMLTree) -> [DHCPPool] {
-        let servers = section.children.filter(\.isOn)
-        return switch section.name {
+        let servers = section.name == "dnsmasq" ? [section] : section.children
+        return servers.flatMap { server in
+            pools(of: server, in: section.name).map { $0.served(server.isOn) }
+        }
+    }
+
+    private static func pools(of server: XMLTree, in section: String) -> [DHCPPool] {
+        switch section {
         case "dhcpd", "dhcpdv6":
-            servers.flatMap { $0["range"] + $0["pool", "range"] }
+            (server["range"] + server["pool", "range"])
                 .compactMap { DHCPPool(ends: $0.list("from", "to"), line: $0.line) }
         case "Kea":
-            servers.flatMap {
-                $0["subnets", "subnet4", "pools"] + $0["subnets", "subnet6", "pools"]
-            }
-            .flatMap { DHCPPool.all(in: $0.text, line: $0.line) }
-        case "dnsmasq" where section.isOn:
-            section["dhcp_ranges"].filter { !$0.field("end_addr").isEmpty }
+            (server["subnets", "subnet4", "pools"] + server["subnets", "subnet6", "pools"])
+                .flatMap { DHCPPool.all(in: $0.text, line: $0.line) }
+        case "dnsmasq":
+            server["dhcp_ranges"].filter { !$0.field("end_addr").isEmpty }
                 .compactMap { DHCPPool(ends: $0.list("start_addr", "end_addr"), line: $0.line) }
         default: []
         }

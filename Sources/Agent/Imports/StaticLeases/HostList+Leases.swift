@@ -3,14 +3,14 @@ import Inventory
 
 extension HostList {
     /// Reads the settings of OPNsense, pfSense, Kea or ISC dhcpd; `nil` for any other file. Throws
-    /// if they are malformed, or have no static lease.
+    /// if they are malformed, or have neither a static lease nor a pool.
     init?(leasesIn octets: [UInt8], _ format: OtherFileFormat?) throws(ControlError) {
         guard let list = try Self.leases(in: octets, format) else { return nil }
         self.init()
         for lease in list.leases { add(lease) }
         report.add("an included file is not read; import it by itself", lines: list.inclusions)
         pools = list.pools
-        guard !hosts.isEmpty else { throw Self.noHosts(remark: report.warnings.first, pools) }
+        if hosts.isEmpty { try requirePools() }
         try checkSize()
     }
 

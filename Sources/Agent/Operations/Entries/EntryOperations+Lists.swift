@@ -20,11 +20,18 @@ extension EntryOperations {
         return try await editor.run(request, needs: .edit("address import")) {
             _, state throws(ControlError) in
             let plan = try EntryImport(list, into: state)
-            let advice = RangeAdvice(state, file: claims.files.networkFile)
-            let ranges = advice.warnings(about: list.ranges) + advice.warnings(aboutPoolsOf: list)
+            let file = claims.files.networkFile
+            let pools = PoolImport(list.pools, into: state, file: file)
+            if let refusal = list.lackOfHosts, pools.recorded.isEmpty { throw refusal }
+            var edit = plan.edit
+            edit.networks = pools.changes
+            let advice = RangeAdvice(state, file: file)
+            let ranges =
+                advice.warnings(about: list.ranges)
+                + advice.warnings(aboutPoolsOf: list, besides: pools.recorded)
             let warnings = plan.warnings + ranges
             let summary = plan.warningSummary.map { $0 + ranges }
-            return try PlannedEdit(.entries(plan.edit), in: state) { answer, state in
+            return try PlannedEdit(.entries(edit), in: state) { answer, state in
                 answer.warnings = warnings
                 answer.warningSummary = summary
                 answer.tables = list.report.tables

@@ -10,9 +10,6 @@ struct RangeAdvice {
     private let state: ReplicatedState
     private let file: NetworkFile
 
-    /// The most pools of one file that are listed.
-    private static let poolLimit = 1_000
-
     init(_ state: ReplicatedState, file: NetworkFile) {
         self.state = state
         self.file = file
@@ -39,9 +36,19 @@ struct RangeAdvice {
         }
     }
 
-    /// The warnings about an imported file's DHCP pools that are not recorded yet.
-    func warnings(aboutPoolsOf list: HostList) -> [String] {
-        let pools = list.pools.prefix(Self.poolLimit)
+    /// The warnings about an imported file's DHCP pools that are not recorded.
+    func warnings(aboutPoolsOf list: HostList, besides recorded: Set<AddressRange>) -> [String] {
+        let all = list.pools.prefix(PoolImport.limit).filter {
+            $0.range.map(recorded.contains) != true
+        }
+        let rest = list.pools.count - PoolImport.limit
+        return warnings(aboutPools: all.filter(\.isInUse), of: list)
+            + all.filter { !$0.isInUse }.map {
+                "line \($0.line): the DHCP pool \($0) is not imported, since its server is off"
+            } + (rest > 0 ? ["\(rest) more DHCP pools are not imported"] : [])
+    }
+
+    private func warnings(aboutPools pools: [DHCPPool], of list: HostList) -> [String] {
         let groups = holders(of: pools.compactMap(\.range), in: nil)
         let placed = Set(groups.flatMap(\.1))
         var warnings = groups.compactMap { known, ranges -> String? in
@@ -51,18 +58,17 @@ struct RangeAdvice {
                 + "imported; to keep claims out of it, \(remedy(known, open, as: .dhcp))"
         }
         let home = pools.contains { $0.range == nil } ? network(ofMostHostsIn: list) : nil
+        let all = list.pools.prefix(PoolImport.limit).filter(\.isInUse)
         for pool in pools where pool.range.map(placed.contains) != true {
-            guard let advice = advice(forUnplaced: pool, among: pools, home: home)
-            else { continue }
+            guard let advice = advice(forUnplaced: pool, among: all, home: home) else { continue }
             warnings.append("line \(pool.line): the DHCP pool \(pool) is not imported; \(advice)")
         }
-        let rest = list.pools.count - pools.count
-        return warnings + (rest > 0 ? ["\(rest) more DHCP pools are not imported"] : [])
+        return warnings
     }
 
     /// What to do about a pool whose network is not known for sure; `nil` if it is recorded.
     private func advice(
-        forUnplaced pool: DHCPPool, among all: ArraySlice<DHCPPool>, home: KnownNetwork?
+        forUnplaced pool: DHCPPool, among all: [DHCPPool], home: KnownNetwork?
     ) -> String? {
         if case .offsets(let offsets, let interface) = pool.extent {
             let networks = NetworkResolver(state, file: file)
@@ -82,13 +88,13 @@ struct RangeAdvice {
     }
 
     private func network(ofMostHostsIn list: HostList) -> KnownNetwork? {
-        let addresses = list.hosts.flatMap(\.addresses).filter(\.isIPv4).prefix(Self.poolLimit)
+        let addresses = list.hosts.flatMap(\.addresses).filter(\.isIPv4).prefix(PoolImport.limit)
         return holders(of: addresses.map { AddressRange($0) }, in: nil)
             .max { $0.1.count < $1.1.count }?.0
     }
 
     /// Groups the ranges by the network that contains them. Ranges in no network are left out.
-    private func holders(of ranges: [AddressRange], in domain: RoutingDomain?) -> [(
+    func holders(of ranges: [AddressRange], in domain: RoutingDomain?) -> [(
         KnownNetwork, [AddressRange]
     )] {
         let listed = ranges.isEmpty ? [] : NetworkResolver(state, file: file).listed
@@ -135,7 +141,7 @@ extension CIDR {
 }
 
 extension AddressRange {
-    fileprivate func lies(inOneOf others: [AddressRange]) -> Bool {
+    func lies(inOneOf others: [AddressRange]) -> Bool {
         others.contains { $0.contains(first) && $0.contains(last) }
     }
 }

@@ -56,6 +56,7 @@ struct CommandContext: Sendable {
         case .configure, .settleSettings, .restoreBackup, .changeNetwork, .edit(.undo):
             settings = state.settings
             zones = state.zones.zones
+        case .edit(.entries(let edit)) where !edit.networks.isEmpty: settings = state.settings
         case .importZone, .removeZone, .reverseZone, .reportHosts, .raiseLevel:
             zones = state.zones.zones
         case .reportGuests(let reports):

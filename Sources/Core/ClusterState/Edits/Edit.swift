@@ -18,7 +18,8 @@ package enum Edit: Hashable, Sendable {
     package func changesAnything(in state: ReplicatedState) throws(Refusal) -> Bool {
         switch self {
         case .guest(let edit): try !EditPlan(edit, in: state).steps.isEmpty
-        case .entries(let edit): try !EditPlan(edit, in: state).steps.isEmpty
+        case .entries(let edit):
+            try !EditPlan(edit, in: state).steps.isEmpty || !edit.networks.isEmpty
         case .undo(let order): state.revision(order: order)?.isUndone != true
         case .forget(let ids): !ids.isEmpty
         case .mute(let mutings): try !Muting.steps(mutings, in: state).isEmpty
@@ -74,6 +75,8 @@ package struct EntryEdit: Hashable, Sendable {
     /// Data that are added to own record sets, for an import's names that belong to no entry. Their
     /// TTLs are ignored. From level 5 on.
     package var records: [RecordSet] = []
+    /// The changes of networks that record an import's DHCP pools. From level 9 on.
+    package var networks: [NetworkChange] = []
 
     package init(_ changes: [Change], replaces: Bool = false, claim: ClaimKey? = nil) {
         self.changes = changes

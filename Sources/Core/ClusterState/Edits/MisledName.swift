@@ -19,7 +19,7 @@ package struct MisledName: Sendable {
             check.isNew($0, for: .guest(vmid: $1.vmid))
         }
         switch plan {
-        case .steps(let undo):
+        case .steps(let undo), .imported(let undo, _):
             for case .record(_, let present, let new?) in undo.steps {
                 if let name = since.misledName(by: new.set, replacing: present?.set) { return name }
             }

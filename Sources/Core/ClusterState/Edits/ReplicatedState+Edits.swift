@@ -11,6 +11,8 @@ extension ReplicatedState {
         do throws(Refusal) {
             switch edit {
             case .guest(let edit): lastSteps = try EditPlan(edit, in: self).steps
+            case .entries(let edit) where !edit.networks.isEmpty:
+                return try apply(importing: edit, of: command, by: node)
             case .entries(let edit):
                 lastSteps = try EditPlan(edit, in: self).steps
                 endClaim(of: edit)
@@ -26,6 +28,28 @@ extension ReplicatedState {
         }
         if !lastSteps.isEmpty { keepRevision(of: lastSteps, command) }
         return (.done, applySteps(lastSteps, by: node))
+    }
+
+    /// Imports entries and changes networks, as one revision.
+    private mutating func apply(importing edit: EntryEdit, of command: Command, by node: NodeID?)
+        throws(Refusal) -> CommandResult
+    {
+        let steps = try EditPlan(edit, in: self).steps
+        let result = apply(edit.networks, with: steps, by: node)
+        guard result.outcome.refusal == nil else { return result }
+        lastSteps = steps + edit.networks.map(EditStep.network)
+        keepRevision(of: lastSteps, command)
+        return result
+    }
+
+    /// Changes networks, and applies validated steps unless that is refused.
+    mutating func apply(
+        _ networks: [NetworkChange], with steps: [EditStep], undoing revision: Revision? = nil,
+        by node: NodeID?
+    ) -> CommandResult {
+        let result = apply(networks, undoing: revision)
+        guard result.outcome.refusal == nil else { return result }
+        return (.done, result.changes + applySteps(steps, by: node))
     }
 
     /// Whether a guest is missing after a restore, or its host is gone and cannot say what became

@@ -139,6 +139,8 @@ extension ReplicatedState {
         let result: CommandResult =
             switch try UndoPlan(revision, in: self) {
             case .steps(let undo): (.done, applySteps(undo.steps, by: node))
+            case .imported(let undo, let networks):
+                apply(networks, with: undo.steps, undoing: revision, by: node)
             case .network(let change): undo(revision, by: change)
             case .withdrawal(let change): withdrawWaiting(by: change)
             case .zone(let plan): apply(plan, takesNames: false, by: node)
@@ -155,7 +157,7 @@ extension ReplicatedState {
         if let former = revision.hostDomain, change.new?.names == .inDomain(former) {
             hostDomain = former
         }
-        let result = apply(change, undoing: revision)
+        let result = apply([change], undoing: revision)
         if result.outcome.refusal != nil { hostDomain = present }
         return result
     }

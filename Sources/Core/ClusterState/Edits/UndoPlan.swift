@@ -6,6 +6,8 @@ import Zones
 /// and nobody has taken their former names or addresses.
 enum UndoPlan {
     case steps(KeyedUndo)
+    /// An import that has also changed networks.
+    case imported(KeyedUndo, [NetworkChange])
     case network(NetworkChange)
     /// The change of a network that never came into force; this one leads back from it.
     case withdrawal(NetworkChange)
@@ -49,7 +51,8 @@ struct UndoCheck {
 
     fileprivate func plan() throws(Refusal) -> UndoPlan {
         let steps = revision.steps.map(\.reversed)
-        if case .network(let change)? = steps.first { return try plan(change) }
+        let networks = steps.compactMap { if case .network(let one) = $0 { one } else { nil } }
+        if case .network(let change)? = steps.first, networks.count == 1 { return try plan(change) }
         if case .zone(let apex)? = steps.first {
             guard let plan = reversal(of: apex) else { throw .changedSince(.zone(apex)) }
             return .zone(plan)
@@ -58,7 +61,8 @@ struct UndoCheck {
         let mutings = steps.compactMap { if case .muting(let muting) = $0 { muting } else { nil } }
         if !mutings.isEmpty { _ = try Muting.steps(mutings, in: state) }
         for case .resolver(let edit) in steps { _ = try edit.steps(in: state.resolvers) }
-        let undo = KeyedUndo(steps, in: state)
+        let others = steps.filter { if case .network = $0 { false } else { true } }
+        let undo = KeyedUndo(others, in: state)
         if undo.steps.isEmpty, let step = undo.obstacle {
             let isGone = state.updateKeys[step.keyName] == nil
             throw isGone
@@ -66,7 +70,7 @@ struct UndoCheck {
         }
         if let refusal = state.excess(of: undo.steps) { throw refusal }
         try checkHolders(of: undo.steps)
-        return .steps(undo)
+        return networks.isEmpty ? .steps(undo) : .imported(undo, networks)
     }
 
     private func plan(_ change: NetworkChange) throws(Refusal) -> UndoPlan {
@@ -111,7 +115,8 @@ struct UndoCheck {
         case .muting: !changedLater.contains(step.subject)
         case .resolver: !changedLater.contains(step.subject)
         case .rights(let present, _): state.updateKeys[present.name]?.rights == present
-        case .keyed, .network, .zone: true
+        case .network(let change): state.givenSettings.subject(of: change) == change.former
+        case .keyed, .zone: true
         }
     }
 

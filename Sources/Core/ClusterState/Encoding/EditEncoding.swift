@@ -126,6 +126,7 @@ extension Edit {
             var edit = EntryEdit(changes, replaces: message.replaces, claim: claim)
             edit.expected = list.hasExpected ? list.expected : nil
             edit.records = try RecordSet.sets(list.records, "records")
+            edit.networks = try list.networks.map(NetworkChange.init)
             self = .entries(edit)
         case .mute(let list): self = .mute(list.mutings.map { Muting($0, cluster: cluster) })
         case .resolver(let edit): self = .resolver(try ResolverEdit(edit))
@@ -153,6 +154,7 @@ extension Edit {
             if let claim = edit.claim { message.entries.claim = claim.message }
             if let expected = edit.expected { message.entries.expected = expected }
             message.entries.records = edit.records.map(\.message)
+            message.entries.networks = edit.networks.map(\.message)
             message.replaces = edit.replaces
         case .mute(let mutings): message.mute.mutings = mutings.map(\.message)
         case .resolver(let edit): message.resolver = edit.message

@@ -99,6 +99,7 @@ extension Edit {
 
 extension EntryEdit {
     fileprivate var level: UInt32 {
+        guard networks.isEmpty else { return Level.v090 }
         let isPlain = changes.compactMap(\.new).allSatisfy { $0.link == nil && $0.aliases.isEmpty }
         return isPlain && records.isEmpty ? Level.v040 : max(Level.v050, records.level)
     }

@@ -24,21 +24,23 @@ extension ReplicatedState {
         return replaceSettings(by: new, mayWait: !terms.isApproved)
     }
 
-    /// Adds, changes or removes a network, or keeps the change pending if published names would go.
-    /// A change that removes no name does not wait for other settings that do.
-    mutating func apply(_ change: NetworkChange, undoing revision: Revision? = nil) -> CommandResult
+    /// Adds, changes or removes networks, or keeps the changes pending if published names would go.
+    /// Changes that remove no name do not wait for other settings that do.
+    mutating func apply(_ changes: [NetworkChange], undoing revision: Revision? = nil)
+        -> CommandResult
     {
-        if let refusal = objection(to: change) { return (.refused(refusal), []) }
+        if let refusal = changes.compactMap(objection).first { return (.refused(refusal), []) }
         let waiting = pendingSettings
         let given = givenSettings
         let result = replaceSettings(
-            by: givenSettings.applying(change), mayWait: revision == nil,
+            by: changes.reduce(given) { $0.applying($1) }, mayWait: revision == nil,
             as: revision == nil ? .unreviewed : .approved, undoing: revision)
         guard let waiting, result.outcome.refusal == nil else { return result }
         let isHeld = pendingSettings != nil
-        let rebased =
-            rules.amendsNetworks ? change.rebased(onto: waiting.settings, from: given) : change
-        let rest = replaceSettings(by: waiting.settings.applying(rebased))
+        let rebased = changes.map {
+            rules.amendsNetworks ? $0.rebased(onto: waiting.settings, from: given) : $0
+        }
+        let rest = replaceSettings(by: rebased.reduce(waiting.settings) { $0.applying($1) })
         return (isHeld ? rest.outcome : result.outcome, result.changes + rest.changes)
     }
 

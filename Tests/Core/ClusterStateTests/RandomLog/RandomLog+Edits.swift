@@ -19,7 +19,10 @@ extension RandomLog {
             return guest().map {
                 .hideGuest(GuestHiding($0.guest.id, isHidden: $0.hiding == nil, comment: "why"))
             }
-        case .entries: return .edit(.entries(try entryEdit()))
+        case .entries:
+            var edit = try entryEdit()
+            if state.rules.importsPools, oneIn(3) { edit.networks = [try poolChange()] }
+            return .edit(.entries(edit))
         case .undo:
             let revision = try pick(after: .edits(.entries)) {
                 Array(state.revisions.filter { !$0.isUndone && !$0.isFinal }.suffix(3))
@@ -52,6 +55,15 @@ extension RandomLog {
             new.addresses = [GuestOverrides.Address(address, on: "net0")]
         }
         return GuestEdit(guest.id, from: guest.overrides, to: new, replaces: !oneIn(5))
+    }
+
+    /// Gives a network a DHCP pool, as an import does.
+    private func poolChange() throws -> NetworkChange {
+        let pool = try pool()
+        let former = state.givenSettings.addedNetworks.first { $0.network.pool == pool }
+        var new = former ?? AddedNetwork(amending: pool)
+        new.network.dhcpRanges = [AddressRange(address())]
+        return NetworkChange(from: former, to: new)
     }
 
     /// Adds, changes, moves or removes an entry.
