@@ -5,6 +5,7 @@ import Control
 import ControlServing
 import Glibc
 import Inventory
+import Problems
 import StateStorage
 import TerminalText
 import ZonePublishing
@@ -12,6 +13,9 @@ import Zones
 
 /// Backs up and restores the replicated state.
 struct BackupOperations: Sendable {
+    /// The most claims that the refusal of a restore names.
+    private static let shownClaims = 10
+
     let store: ControlStore
     let peers: Peers
     let files: SettingsProposer?
@@ -78,6 +82,7 @@ struct BackupOperations: Sendable {
             throw .unavailable("there is no cluster yet", remedy: "try again")
         }
         if let refusal { throw Self.restoreError(refusal) }
+        try await requireConfirmedClaimsStay(of: backup)
         var index = await store.read(\.index)
         let displaced = await store.read { $0.claimsDisplaced(in: backup) }
         let kept = await store.state.editsKept(whenRestoring: backup)
@@ -102,6 +107,24 @@ struct BackupOperations: Sendable {
             backup, after: settings, otherFile: file, displaced: displaced, kept: kept,
             index: index,
             isDryRun: request.dryRun)
+    }
+
+    /// Throws if a claim that nobody has used yet would displace a confirmed one of the backup.
+    /// Its client may be about to use the address, so only the operator can end it.
+    private func requireConfirmedClaimsStay(of backup: ReplicatedState) async throws(ControlError) {
+        let pairs = await store.read { $0.unusedClaims(displacingIn: backup) }
+        guard let end = pairs.compactMap(\.unused.expiresAtSeconds).max() else { return }
+        let shown = pairs.prefix(Self.shownClaims)
+        let lines = shown.map { unused, confirmed in
+            "\(confirmed.address) for \(confirmed.holder) to \(unused.address) for \(unused.holder)"
+        }
+        let rest = pairs.count > shown.count ? ", and \(pairs.count - shown.count) more" : ""
+        let releases = shown.map { "\($0.unused.releaseCommand(showingKey: true))" }
+        throw .conflict(
+            "the backup would lose confirmed claims to new ones that no guest uses: "
+                + lines.joined(separator: ", ") + rest,
+            remedy: "restore again once those have expired (\(Wording.time(end))), or after: "
+                + releases.joined(separator: " && "))
     }
 
     /// The backup's state, moved to this cluster: its DNSSEC and TSIG keys are re-encrypted with

@@ -124,16 +124,19 @@ extension ReplicatedState {
 }
 
 extension Claim {
-    /// How to release the claim, without its key if not every reader may know that.
-    func release(after start: Phrase) -> Remedy {
-        let text = key.isPublic ? key.text : "KEY"
+    /// The command that releases the claim, with its key or with a placeholder.
+    func releaseCommand(showingKey: Bool) -> ShellCommand {
+        let text = showingKey ? key.text : "KEY"
         var options = if case .id = key { ["--id", text] } else { ["--key", text] }
         if let user = key.user { options += ["--user", user] }
-        options += pool.routingDomain.option
-        let step: Phrase = """
-            \(start) release the claim with `pipamctl address release \(pool.subnet) \
-            \(words: options)`
-            """
+        return
+            "pipamctl address release \(pool.subnet) \(words: options + pool.routingDomain.option)"
+    }
+
+    /// How to release the claim, without its key if not every reader may know that.
+    func release(after start: Phrase) -> Remedy {
+        let command = releaseCommand(showingKey: key.isPublic)
+        let step: Phrase = "\(start) release the claim with \(command)"
         return key.isPublic ? Remedy(step) : Remedy(step, "`pipamctl address list` shows the key")
     }
 }

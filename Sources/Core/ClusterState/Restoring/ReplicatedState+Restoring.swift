@@ -48,12 +48,33 @@ extension ReplicatedState {
 
     /// The claims in a backup whose address or key this cluster has given out otherwise, sorted.
     package func claimsDisplaced(in backup: ReplicatedState) -> [Claim] {
-        let rivals = claims.filter { !yields($0, to: backup) }.flatMap { claim in
-            [backup.claim(on: claim.scopedAddress), backup.claim(of: claim.key, in: claim.pool)]
-                .compactMap(\.self)
-                .filter { ($0.pool, $0.key, $0.address) != (claim.pool, claim.key, claim.address) }
+        Set(claims.flatMap { rivals(of: $0, in: backup) })
+            .sorted { $0.scopedAddress < $1.scopedAddress }
+    }
+
+    /// The claims that are not confirmed and have no guest, each with a confirmed one of the backup
+    /// that it would displace; sorted.
+    package func unusedClaims(displacingIn backup: ReplicatedState) -> [(
+        unused: Claim, confirmed: Claim
+    )] {
+        claims.filter { claim in
+            claim.expiresAtSeconds != nil
+                && !addressTable.guests(at: claim.scopedAddress).contains { guest in
+                    claim.guest?.matches(guest) ?? true
+                }
         }
-        return Set(rivals).sorted { $0.scopedAddress < $1.scopedAddress }
+        .compactMap { claim in
+            rivals(of: claim, in: backup).first { $0.expiresAtSeconds == nil }.map { (claim, $0) }
+        }
+        .sorted { $0.unused.scopedAddress < $1.unused.scopedAddress }
+    }
+
+    /// The claims in a backup that have to make way for one of this cluster.
+    private func rivals(of claim: Claim, in backup: ReplicatedState) -> [Claim] {
+        guard !yields(claim, to: backup) else { return [] }
+        return [backup.claim(on: claim.scopedAddress), backup.claim(of: claim.key, in: claim.pool)]
+            .compactMap(\.self)
+            .filter { ($0.pool, $0.key, $0.address) != (claim.pool, claim.key, claim.address) }
     }
 
     /// Whether a claim is an open offer, and a backup has confirmed its address for the same key in
