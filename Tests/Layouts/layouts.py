@@ -17,7 +17,7 @@ MODULES = ["bridge", "8021q", "dummy", "veth", "tun", "bonding", "vxlan", "macvl
 PROPOSALS = [
     "vlan_of_aware_bridge", "tag_on_plain_bridge", "default_vlan",
     "vlan_of_bond_under_plain_bridge", "vlan_of_plain_bridge", "vlan_of_bond_under_aware_bridge",
-    "vlan_that_the_uplink_lacks", "second_nic"]
+    "vlan_that_the_uplink_lacks", "second_nic", "declared_tag_that_cuts_off"]
 FINIT_MODULE = {"x86_64": 313, "aarch64": 273}
 CLONE_NEWNET = 0x40000000
 LIBRARY = ctypes.CDLL(None, use_errno=True)

@@ -159,6 +159,16 @@ def vlan_of_plain_bridge(lab: Lab) -> None:
     is_withheld(lab, "vmbr0.5")
 
 
+def declared_tag_that_cuts_off(lab: Lab) -> None:
+    wire(lab, aware=False)
+    put_host_on(lab, "bond0.5")
+    lab.start_pipam(SETTINGS + STATED)
+    wait("the host's links", lambda: "bond0" in lab.host.ctl("topology"), pause=0.3)
+    done = lab.host.pipamctl("address", "claim", "lan", "--key", "web", "--print", "net0", status=1)
+    check("no line is printed", (done.stdout, "bond0.5" in done.stderr), ("", True))
+    check("nothing is claimed", lab.host.ask("address", "list")["claims"], [])
+
+
 def vlan_of_bond_under_aware_bridge(lab: Lab) -> None:
     wire(lab, aware=True)
     vlans("add dev bond0 vid 2-4094")

@@ -64,7 +64,7 @@ extension AddressClaims {
     }
 
     /// The outcome that a claim would have, without a probe. Changes nothing.
-    package func trying(
+    func trying(
         _ request: ClaimRequest, atSeconds seconds: UInt64
     ) async throws(ClaimFailure) -> Outcome {
         var outcome = Outcome.refused(.subnetFull(.pool(request.pool)))

@@ -326,6 +326,11 @@ package struct AddressClaims: Sendable {
         return entry.server
     }
 
+    /// Whether an IPAM server gives out the addresses of the network.
+    package func isGivenOutByServer(_ pool: ClaimPool) async -> Bool {
+        await giver(in: pool, servers.current ?? []) != nil
+    }
+
     /// A warning if a network has outgrown its prefix in a server's `claim_networks`.
     package func outgrownWarning(for pool: ClaimPool) async -> String? {
         let entries = servers.current ?? []

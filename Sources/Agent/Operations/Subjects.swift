@@ -2,6 +2,7 @@ package import AddressAllocation
 package import AgentStatus
 package import ClusterMembership
 package import ControlServing
+package import Inventory
 package import SmartProxy
 package import StateStorage
 import Threads
@@ -39,6 +40,8 @@ package struct Subjects: Sendable {
     package var webLinks: WebLinks?
     /// The names of the hosts that Proxmox sees online.
     package var onlineHosts: @Sendable () async -> Set<String> = { [] }
+    /// Asks Proxmox whether a guest still exists; `nil` if it does not say.
+    package var guestExists: @Sendable (Guest) async -> Bool? = { _ in true }
 
     /// Starts with the state store and status alone, as for a command that runs without an agent.
     package init(
@@ -81,7 +84,9 @@ package struct Subjects: Sendable {
     var claims: ClaimOperations {
         let claims = AddressClaims(
             stateStore: store.stateStore, servers: addressServers, clock: store.clock)
-        return .init(store: store, files: files, addressClaims: claims, network: network)
+        return .init(
+            store: store, peers: peers, files: files, addressClaims: claims, network: network,
+            departures: GuestDepartures(store: store, exists: guestExists, collectNow: collectNow))
     }
     var addresses: AddressListOperations { .init(store: store, files: files, hints: network.hints) }
     var networks: NetworkOperations {

@@ -56,12 +56,13 @@ extension Agent {
         subjects.onlineHosts = {
             await presence.onlineHosts(files.loaded, cluster: cluster.current?.cluster)
         }
+        subjects.guestExists = { await presence.exists($0, files.loaded) }
         subjects.counters.statistics = { statistics.server?.statistics }
         subjects.counters.transfers = { statistics.server?.transferStatistics }
         subjects.counters.transports = { statistics.server?.transports }
         subjects.counters.dnstap = { statistics.server?.dnstap }
         subjects.network.probe = loaded.configuration.smartProxy?.probe
-        subjects.network.askNeighbour = { await devices.probe($0, in: $1) }
+        subjects.network.askNeighbour = { await devices.probe($0, in: $1, isFresh: $2) }
         subjects.network.scan = { await devices.scan($0, of: $1) }
         subjects.network.zoneOfVNet = { host.zone(of: $0) }
         subjects.network.asksResolvers = true

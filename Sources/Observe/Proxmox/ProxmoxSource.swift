@@ -78,6 +78,15 @@ package actor ProxmoxSource {
         try await visibleStatus()?.nodes.filter(\.value.isOnline).map(\.key) ?? []
     }
 
+    /// Whether a guest's configuration is at this place; `nil` if the API does not say.
+    package func exists(_ place: GuestPlace) async -> Bool? {
+        switch await api.get(.presence(place)) {
+        case .success: true
+        case .failure(.missing): false
+        case .failure: nil
+        }
+    }
+
     /// Reads the cluster status; `nil` if the token may not see it, which the gaps report.
     private func visibleStatus() async throws(ProxmoxError) -> ClusterStatus? {
         switch await api.get(.clusterStatus) {

@@ -46,11 +46,11 @@ struct Address: AsyncParsableCommand {
                 its --address and --name.
 
                 pipam never assigns an address that somebody else has, or that is held \
-                in NetBox or phpIPAM, and never chooses a router that this host knows. It chooses \
-                that of a device that it has seen only if no other is left. If this host has an \
-                address in the network, it first probes for a device at the address. It warns if \
-                the network has no mapping or range, or if the address may be a router's. To let \
-                NetBox or phpIPAM choose addresses, see claim_networks in pipam.toml(5).
+                in NetBox or phpIPAM, and never chooses a router that this host knows. If this \
+                host has an address in the network, it first probes for a device at the address. \
+                It chooses no address where a DHCP server is at work, until you declare that \
+                server's pool or a range. To let NetBox or phpIPAM choose addresses, see \
+                claim_networks in pipam.toml(5).
                 """)
 
         @OptionGroup var common: CommonOptions
@@ -108,6 +108,13 @@ struct Address: AsyncParsableCommand {
                 """)
         var vmid: UInt32?
 
+        @Flag(
+            help: """
+                Take the address although a device uses it: that of --address, the key's former \
+                one, or any if no other is left.
+                """)
+        var allowDevice = false
+
         @Option(
             name: .customLong("print"),
             help: """
@@ -136,15 +143,18 @@ struct Address: AsyncParsableCommand {
             request.id = holder.id
             request.name = name
             request.vmid = vmid
+            request.allowDevice = allowDevice ? true : nil
             let answer = try await common.withClient { client in
                 let text = part?.line ?? \.text
                 guard subnet == nil else {
+                    try await requireHarmlessNIC(for: request, client)
                     return try await common.print(ClaimAPI.claim(request), of: client, text: text)
                 }
                 let known = try await client.answer(to: NetworkAPI.list()).networks
                 let network = try onlyNetwork(among: known)
                 request.subnet = network.prefix
                 request.routingDomain = network.routingDomain
+                try await requireHarmlessNIC(for: request, client)
                 var answer = try await client.answer(to: ClaimAPI.claim(request))
                 if let doubt = network.warningAsDefault(among: known) {
                     answer.warning = doubt + (answer.warning.map { "; \($0)" } ?? "")
@@ -153,6 +163,21 @@ struct Address: AsyncParsableCommand {
                 return answer
             }
             if let warning = answer.warning { StandardStreams.complain("pipamctl: \(warning)") }
+        }
+
+        /// Throws if the line for `--net0` would cut this host off, before anything is claimed.
+        private func requireHarmlessNIC(for request: AddressClaimRequest, _ client: ControlClient)
+            async throws
+        {
+            guard part == .net0 else { return }
+            var trial = request
+            trial.dryRun = true
+            guard let guest = try await client.answer(to: ClaimAPI.claim(trial)).guest,
+                guest.cutsOffHost == true
+            else { return }
+            throw ControlError.conflict(
+                "nothing was claimed, since that line would take this host off the network",
+                remedy: guest.warning ?? "")
         }
 
         /// Returns the only declared network, which is the default for a claim. Throws if there are

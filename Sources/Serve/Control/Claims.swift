@@ -19,12 +19,15 @@ package enum ClaimAPI {
     /// Claim an address.
     ///
     /// A repeated request with the same key gets the same address. So it is safe to repeat the
-    /// request after status 504 (unknown_outcome). A token needs SDN.Use on the bridge or vnet that
-    /// is declared for the network, and stays within its ranges. The claim then belongs to the
-    /// token's user, who may have 1,000; others cannot read its key, and only with its id can they
-    /// confirm or release it. A key whose claim is over gets its address back, unless somebody else
-    /// has it. With VM.Config.Network on a guest, a request with its VMID, or with the number and
-    /// its name as `name` or `key`, gets that guest's address, also outside the ranges.
+    /// request after status 504 (unknown_outcome). After status 503, a repeated request goes on
+    /// probing where the last one stopped.
+    ///
+    /// A token needs SDN.Use on the bridge or vnet that is declared for the network, and stays
+    /// within its ranges. The claim then belongs to the token's user, who may have 1,000; others
+    /// cannot read its key, and only with its id can they confirm or release it. A key whose claim
+    /// is over gets its address back, unless somebody else has it. With VM.Config.Network on a
+    /// guest, a request with its VMID, or with the number and its name as `name` or `key`, gets
+    /// that guest's address, also outside the ranges.
     /// - ID: claimAddress
     /// - Example: {subnet: 10.0.0.0/24, key: 'bc:24:11:00:00:01'}
     package static let claim = ControlOperation<AddressClaimRequest, AddressAnswer>(
@@ -54,6 +57,7 @@ package enum ClaimAPI {
         Field("ttl_seconds", \.ttlSeconds, .number(AddressClaimRequest.lifeSecondsBounds)),
         Field("follow_guest", \.followGuest, .flag),
         Field("vmid", \.vmid, .number(1...UInt32.max)),
+        Field("allow_device", \.allowDevice, .flag),
         Field("dry_run", \.dryRun, .flag),
     ]
     private static let grant: [Field<AddressSettleRequest>] = [
@@ -137,6 +141,9 @@ package struct AddressClaimRequest: HolderRequest, Hashable {
     /// The VMID of that guest, which goes before its name. If it has an address in the network, a
     /// new claim gets that one, unless it is somebody else's or in a DHCP range.
     package var vmid: UInt32?
+    /// Take the address although a device uses it: the one that the request names or the key had,
+    /// or any if no other is left. By default true with both `id` and `address`, else false.
+    package var allowDevice: Bool?
     /// Answer as the claim would, and claim nothing. A probe or an IPAM server may still lead the
     /// claim to another address.
     package var dryRun: Bool?

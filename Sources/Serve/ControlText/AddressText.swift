@@ -7,9 +7,8 @@ extension AddressAnswer {
     package var text: String {
         let claimed = AddressClaim.table([claim], now: time)
         guard let guest else { return claimed + expiryText }
-        var lines = [
-            "qm set VMID --ipconfig0 \(guest.ipconfig)", "pct set VMID --net0 \(guest.net)",
-        ]
+        var lines = ["qm set VMID --ipconfig0 \(guest.ipconfig)"]
+        if guest.cutsOffHost != true { lines.append("pct set VMID --net0 \(guest.net)") }
         if !guest.nameServers.isEmpty {
             lines.append("name servers: \(guest.nameServers.joined(separator: " "))")
         }

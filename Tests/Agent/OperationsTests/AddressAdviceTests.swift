@@ -31,18 +31,6 @@ import Testing
         #expect(wanted.claim.address == "10.0.5.1" && wanted.warning == nil)
     }
 
-    @Test func aSubnetOfSDNNeedsItsRangeInProxmox() async throws {
-        let (control, alone) = try await Subjects.sample()
-        let subnet = SDNLayout.Subnet(
-            vnet: "vnet1", prefix: try #require(CIDR("10.0.5.0/24")), gateway: nil, dhcpRanges: [])
-        let layout = SDNLayout(vnets: ["vnet1": .init(zone: "lab", vlan: nil)], subnets: [subnet])
-        try await alone.stateStore.propose(
-            [.changeSDN(SDNChange(layout: layout))], atSeconds: SampleCluster().seconds)
-        let answer = try await control.claims.claim(.init(subnet: "10.0.5.0/24", key: "a"))
-        #expect(answer.warning?.hasSuffix("give the subnet a DHCP range in Proxmox") == true)
-        withExtendedLifetime(alone) {}
-    }
-
     @Test(arguments: ["office", "office/70", "office/71"])
     func aVNetThatAddsTheVLANNeedsNoTag(path: String) async throws {
         let (control, alone) = try await Subjects.sample()

@@ -81,8 +81,9 @@ def load_balancer(home: Home) -> None:
     behind = [one["address"] for one in found if one.get("behind") == "g103 (CT 103)"]
     check("a scan finds 40 addresses behind a container", behind, BALANCED)
     check("a claim passes them", next_free(home, BALANCED[0], "three"), "192.168.1.60")
-    other = claim(home, f"lan --key four --address {BALANCED[0]}")
-    check("a claim by number is warned", node.mac in other["warning"], True)
+    other = f"address claim lan --key four --address {BALANCED[0]}".split()
+    told = home.host.pipamctl(*other, status=1).stderr
+    check("a claim by number is refused", node.mac in told, True)
     own = claim(home, f"lan --name g103 --address {BALANCED[1]}")
     check("the guest's own is not", own.get("warning"), None)
     check("and does not expire", own["claim"].get("expires_at"), None)

@@ -126,6 +126,10 @@ def claim(lab: Lab, key: str, *words: str, network: str = "lan", host=None) -> t
     return answer["claim"]["address"], answer.get("warning", "")
 
 
+def refusal(lab: Lab, key: str, *words: str) -> str:
+    return lab.host.pipamctl("address", "claim", "lan", "--key", key, *words, status=1).stderr
+
+
 def reports(lab: Lab) -> int:
     """How many commands about devices the log has had."""
     return lab.host.ctl("events").count(" seen in 10.20.")
@@ -150,12 +154,15 @@ def probing(lab: Lab) -> None:
     check("a claim passes two silent devices", claim(lab, "a"), ("10.20.0.52", ""))
     both = {("10.20.0.50", printer.mac), ("10.20.0.51", deaf.mac)}
     check("they are in the table", lab.devices(), both)
-    address, warning = claim(lab, "b", "--address", "10.20.0.50")
-    check("by number it is granted with a warning", printer.mac in warning, True)
+    told = refusal(lab, "b", "--address", "10.20.0.50")
+    check("by number it is refused", printer.mac in told and "--allow-device" in told, True)
+    address, warning = claim(lab, "b", "--address", "10.20.0.50", "--allow-device")
+    check("the flag takes it, with a warning", printer.mac in warning, True)
+    deaf.leave()
+    check("one that has left frees it", claim(lab, "i", "--address", "10.20.0.51")[0], "10.20.0.51")
     lab.host.ctl("address", "release", "lan", "--key", "a")
-    newcomer = Device("10.20.0.52/24")
-    address, warning = claim(lab, "a")
-    check("so is a key's former address", (address, newcomer.mac in warning), ("10.20.0.52", True))
+    Device("10.20.0.52/24")
+    check("a key leaves its former address to a device", claim(lab, "a")[0], "10.20.0.53")
     address, warning = claim(lab, "c", host=lab.hosts[2])
     check("a host without an address there says so", "was not probed" in warning, True)
     Device("10.20.3.50/24")
@@ -166,8 +173,8 @@ def probing(lab: Lab) -> None:
     check("IPv6 is probed too", six[0], "2001:db8::11")
     Device("10.20.0.150/24")
     last = Device("10.20.0.151/24")
-    address, warning = claim(lab, "e", "--range", "10.20.0.150-10.20.0.151")
-    check("answers alone fill no range", "02:00:00:00:01:" in warning, True)
+    told = refusal(lab, "e", "--range", "10.20.0.150-10.20.0.151")
+    check("devices fill a range", "devices use all addresses" in told, True)
     check("and each is recorded", ("10.20.0.151", last.mac) in lab.devices(), True)
     Device("10.20.0.60/24", "10.20.0.61/24")
     started = time.monotonic()

@@ -2,6 +2,8 @@
 #
 #     -e vmid=102            for that guest to keep its address, or
 #     -e new_address=true    for a new one.
+#
+# pipam refuses an address that a device uses. With -e allow_device=true it gives it all the same.
 - hosts: localhost
   gather_facts: false
   vars:
@@ -18,6 +20,7 @@
         headers: {Authorization: "PVEAPIToken={{ lookup('env', 'PIPAM_TOKEN') }}"}
         body: >-
           {{ request | combine({'vmid': vmid | int} if vmid is defined else {},
+                               {'allow_device': true} if allow_device | default(false) | bool else {},
                                {'dry_run': true} if ansible_check_mode else {}) }}
         body_format: json
       check_mode: false

@@ -168,15 +168,23 @@ package actor DeviceWatch {
 
     /// Probes an address before a claim gets it. A destroyed guest has to answer anew, since the
     /// kernel remembers it for a while.
-    package nonisolated func probe(_ target: IPAddress, in network: CIDR) async -> ProbeResult {
+    ///
+    /// - Parameter isFresh: any other answer that the kernel remembers is checked too.
+    package nonisolated func probe(_ target: IPAddress, in network: CIDR, isFresh: Bool) async
+        -> ProbeResult
+    {
         let start = ContinuousClock.now
         let result = await NeighbourProbe.ask(for: target, in: network)
-        guard let mac = result.mac,
-            await stateStore.read({ $0.destroyedSeconds(of: mac) }) != nil
-        else { return result }
+        guard let mac = result.mac else { return result }
+        let isGone = await stateStore.read { $0.destroyedSeconds(of: mac) } != nil
         let channel = view.withValues { $0.silence == nil } ? view.bridges : nil
-        return await NeighbourProbe.askAgain(
+        // By itself, the kernel does not ask again for a neighbour that it still trusts.
+        let isTrusted = result == .answered(mac)
+        let canAsk = !isTrusted || target.isIPv4 && channel?.isIdle == true
+        guard isGone || isFresh && canAsk else { return result }
+        let again = await NeighbourProbe.askAgain(
             Device.Key(address: target, mac: mac), in: network, since: start, through: channel)
+        return !isGone && again == .remembered(mac) ? result : again
     }
 
     /// Probes each address of a range once, and records the devices that answer. Ends the sightings

@@ -23,14 +23,17 @@ package struct AddressAdvice: Sendable {
     private let gateway: IPAddress?
     /// The bridge and VLAN tag that a new guest's NIC needs to be in this network.
     private let proposal: NICProposal
+    /// Whether a guest with that NIC would cut this host off the network.
+    private let cutsOffHost: Bool
 
     /// How many host bits a network needs to have room for a router.
     private static let leastHostBits = 3
 
     /// Collects the advice for the network `pool`.
     /// - Parameter routers: all routers that this host knows, in any network.
+    /// - Parameter host: this host's name.
     package init(
-        _ pool: ClaimPool, knowing routers: [IPAddress], file: NetworkFile,
+        _ pool: ClaimPool, knowing routers: [IPAddress], file: NetworkFile, on host: String,
         in state: borrowing ReplicatedState
     ) {
         let networks = NetworkResolver(copy state, file: file)
@@ -42,6 +45,7 @@ package struct AddressAdvice: Sendable {
         let question = NICProposal.Question(
             known, gateway: gateway, networks: networks, in: copy state)
         proposal = NICProposal(question, in: copy state)
+        cutsOffHost = proposal.cutsOff(host, amongHosts: state.links.count)
         let local = known.values(from: [.foreman])
         range = local.ranges.first
         let unused = (near + local.gateways + local.nameServers).filter {
@@ -91,31 +95,70 @@ package struct AddressAdvice: Sendable {
                     )
             )
         }
-        if !hasRange, network.ranges.isEmpty, network.dhcpRanges.isEmpty {
-            parts.append(rangeAdvice(for: pool))
-        }
+        if !hasRange, lacksRanges { parts.append(rangeAdvice(for: pool)) }
         return parts.isEmpty ? nil : parts.joined(separator: "; ")
     }
 
-    /// The warning for a network without ranges, where a DHCP server or Proxmox's IPAM may give out
-    /// the same address. Proxmox then gives new guests the lowest address that it knows as free.
+    /// The warning for a network without ranges, where pipam sees no sign of a DHCP server.
     private func rangeAdvice(for pool: ClaimPool) -> String {
-        if let zone = known.network.zone {
-            return "\(pool) has no DHCP range, so Proxmox may give the same address to a new "
-                + "guest: if zone \(zone) has DHCP, give the subnet a DHCP range in Proxmox"
+        guard let zone = known.network.zone else {
+            return "\(pool) has no declared range, so a DHCP server may use the same addresses: "
+                + rangeRemedy
         }
+        return "\(pool) has no DHCP range, so Proxmox may give the same address to a new "
+            + "guest: if zone \(zone) has DHCP, give the subnet a DHCP range in Proxmox"
+    }
+
+    /// Whether nobody has said which addresses are for claims, or which are for DHCP.
+    var lacksRanges: Bool { known.network.ranges.isEmpty && known.network.dhcpRanges.isEmpty }
+
+    /// For a network that `lacksRanges`, the refusal of a new address if a DHCP server is known to
+    /// give out addresses there.
+    ///
+    /// - Parameter mayRead: the caller may know of guests and records.
+    func unknownPool(in state: ReplicatedState, mayRead: Bool) -> ControlError? {
+        let pool = known.network.pool
+        let conflict = AddressConflict(.unknownPool)
+        if let zone = state.sdn.layout.zoneWithDHCP(of: known.network) {
+            // Without a range, Proxmox gives a new guest the lowest address that its IPAM lacks.
+            return .addressConflict(
+                "the SDN zone \(zone.name) has DHCP and \(pool) has no DHCP range, so Proxmox may "
+                    + "give any of its addresses to a new guest",
+                remedy: commandAdvice(
+                    onPage: "give the subnet a DHCP range in Proxmox, and apply that",
+                    """
+                    give the subnet a DHCP range: `pvesh set \(zone.path) --dhcp-range \
+                    start-address=FIRST,end-address=LAST && pvesh set /cluster/sdn`
+                    """), conflict)
+        }
+        guard let lease = state.addressTable.leaseOutsideRanges(in: pool) else { return nil }
+        let example = mayRead ? ", such as \(lease.address) to \(lease.use)" : ""
         let remedy =
-            if canAmend || known.source == .command {
+            if isEditable {
                 commandAdvice(
-                    onPage: "enter it under Edit network",
-                    "declare it with \(known.setCommand) and --range or --dhcp")
-            } else if known.isDeclared {
-                "set ranges or dhcp in [network.NAME]"
+                    onPage: "enter the server's pool under Edit network",
+                    "give the server's pool: `\(known.setCommand) --dhcp FIRST-LAST`")
             } else {
-                "declare it with pipamctl network add and --range or --dhcp"
+                rangeRemedy
             }
-        return
-            "\(pool) has no declared range, so a DHCP server may use the same addresses: \(remedy)"
+        return .addressConflict(
+            "a DHCP server gives out addresses of \(pool)\(example), and pipam does not know which",
+            remedy: remedy, conflict)
+    }
+
+    private var isEditable: Bool { canAmend || known.source == .command }
+
+    /// How to declare the network's ranges.
+    private var rangeRemedy: String {
+        if isEditable {
+            commandAdvice(
+                onPage: "enter it under Edit network",
+                "declare it with \(known.setCommand) and --range or --dhcp")
+        } else if known.isDeclared {
+            "set ranges or dhcp in [network.NAME]"
+        } else {
+            "declare it with pipamctl network add and --range or --dhcp"
+        }
     }
 
     /// The network settings for a guest at this address, also as Proxmox's `ipconfigN` and `netN`.
@@ -130,11 +173,27 @@ package struct AddressAdvice: Sendable {
         guest.bridge = proposal.bridge
         guest.vlan = proposal.tag.map { Int($0.number) }
         guest.warning = proposal.warning(in: known)
+        guest.cutsOffHost = cutsOffHost ? true : nil
         let six = address.isIPv6 ? "6" : ""
         guest.ipconfig = "ip\(six)=\(guest.address)" + (gateway.map { ",gw\(six)=\($0)" } ?? "")
         let port = [guest.bridge.map { "bridge=\($0)" }, guest.vlan.map { "tag=\($0)" }]
         guest.net = (["name=eth0"] + port.compactMap(\.self) + [guest.ipconfig]).joined(
             separator: ",")
         return guest
+    }
+}
+
+extension SDNLayout {
+    /// The zone with DHCP in which an IPv4 network is a subnet, and the subnet's path in the API.
+    fileprivate func zoneWithDHCP(of network: Network) -> (name: String, path: String)? {
+        guard network.prefix.network.isIPv4 else { return nil }
+        for subnet in subnets where subnet.prefix.contains(network.prefix) {
+            guard let vnet = vnets[subnet.vnet], !vnet.lacksDHCP, subnet.dhcpRanges.isEmpty,
+                self.network(subnet).routingDomain == network.routingDomain
+            else { continue }
+            let id = "\(vnet.zone)-\(subnet.prefix.network)-\(subnet.prefix.prefixLength)"
+            return (vnet.zone, "/cluster/sdn/vnets/\(subnet.vnet)/subnets/\(id)")
+        }
+        return nil
     }
 }

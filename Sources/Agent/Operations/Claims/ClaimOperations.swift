@@ -12,10 +12,21 @@ struct ClaimOperations: Sendable {
     /// How long a release waits to hear whether an IPAM server keeps the address.
     private static let serverDeadline = Duration.seconds(5)
 
+    /// How a claim is made.
+    struct Terms {
+        var isDryRun = false
+        /// Whether the claim may get a device's address.
+        var allowsDevice = false
+        /// Whether the claim only finds the address for an entry.
+        var isEntry = false
+    }
+
     let store: ControlStore
+    let peers: Peers
     let files: SettingsProposer?
     let addressClaims: AddressClaims
     let network: LocalNetwork
+    let departures: GuestDepartures
 
     var routes: [Route] {
         [
@@ -28,6 +39,20 @@ struct ClaimOperations: Sendable {
     func claim(
         _ request: AddressClaimRequest
     ) async throws(ControlError) -> AddressAnswer {
+        do {
+            return try await claimAsKnown(request)
+        } catch {
+            guard case .addressConflict(_, _, let conflict) = error, let vmid = conflict.vmid,
+                await departures.hasLeft(vmid)
+            else { throw error }
+            return try await claimAsKnown(request)
+        }
+    }
+
+    /// Answers a claim by the guests that the state has.
+    private func claimAsKnown(_ request: AddressClaimRequest) async throws(ControlError)
+        -> AddressAnswer
+    {
         let named = try await store.pool(request.subnet, request.routingDomain)
         let strategy = try Self.strategy(request)
         let range = try Self.range(request.range)
@@ -47,30 +72,19 @@ struct ClaimOperations: Sendable {
         if guest != nil || request.dryRun == true { try await store.catchUp() }
         if request.key.isEmpty, request.id == nil { try await requireUnusedName(claim) }
         claim = try await admitted(claim)
-        return await addingDuplicateNameWarning(
-            try await grant(claim, isDryRun: request.dryRun == true), to: claim)
+        // OpenTofu restores a lost claim by its id and address, where its machine then answers.
+        let isRestoring = request.id != nil && request.address != nil
+        let terms = Terms(
+            isDryRun: request.dryRun == true, allowsDevice: request.allowDevice ?? isRestoring)
+        return await addingDuplicateNameWarning(try await grant(claim, terms), to: claim)
     }
 
-    /// Claims an address once the caller's rights have been checked. A dry run sends no probe.
-    func grant(_ wanted: ClaimRequest, isDryRun: Bool = false) async throws(ControlError)
-        -> AddressAnswer
-    {
+    /// Claims an address once the caller's rights have been checked.
+    func grant(_ wanted: ClaimRequest, _ terms: Terms) async throws(ControlError) -> AddressAnswer {
         let advice = await advice(in: wanted.pool)
         let former = await store.read { $0.endedClaim(of: wanted.key, in: wanted.pool) }
-        let request = advice.narrowing(wanted)
-        let (receipt, device): (Receipt, DeviceWarning?)
-        do throws(ClaimFailure) {
-            if isDryRun {
-                let outcome = try await addressClaims.trying(request, atSeconds: store.clock())
-                receipt = Receipt(index: await store.read(\.index), outcomes: [outcome])
-                device = nil
-            } else {
-                (receipt, device) = try await addressClaims.claim(
-                    request, asking: deviceProbe(for: request))
-            }
-        } catch {
-            throw ControlError(error)
-        }
+        let (receipt, device) = try await claimAvoidingDevices(
+            advice.narrowing(wanted), terms, advice)
         let claim = try await claim(in: receipt, for: wanted)
         var warnings = await store.read { [mayRead] in
             $0.warnings(about: claim, wanted, former: former, mayRead: mayRead)
@@ -78,7 +92,7 @@ struct ClaimOperations: Sendable {
         if let warning = await addressClaims.outgrownWarning(for: wanted.pool) {
             warnings.append(warning)
         }
-        if let device { warnings.append(device.text(about: claim.address)) }
+        if let device { warnings.append(device.warning(about: claim.address, mayRead: mayRead)) }
         if wanted.isChosenHere,
             let warning = advice.warning(of: claim, hasRange: wanted.range != nil)
         {
@@ -90,7 +104,7 @@ struct ClaimOperations: Sendable {
 
     func advice(in pool: ClaimPool) async -> AddressAdvice {
         await store.read { [routers = network.routers(), file = files.networkFile] state in
-            AddressAdvice(pool, knowing: routers, file: file, in: state)
+            AddressAdvice(pool, knowing: routers, file: file, on: peers.nodeName, in: state)
         }
     }
 

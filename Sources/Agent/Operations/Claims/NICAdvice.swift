@@ -44,6 +44,14 @@ extension NICProposal {
         self = NICProposal(inside)
     }
 
+    /// Whether the proposed NIC would cut off this host, or else all that have reported links.
+    func cutsOff(_ host: String, amongHosts count: Int) -> Bool {
+        guard bridge != nil, case .fault(.cutsOffHost, _, let hosts) = obstacle else {
+            return false
+        }
+        return hosts.contains(host) || hosts.count == count
+    }
+
     /// What keeps a new guest from the network, with the remedy; `nil` if nothing is known to.
     func warning(in known: KnownNetwork) -> String? {
         let nameIt = { (what: String, option: String) in

@@ -106,7 +106,7 @@ struct EntryOperations: Sendable {
             "\(EntryRequest.claimKeyPrefix)\(UInt32.random(in: .min ... .max))\(name)")
         let wanted = ClaimRequest(
             pool: pool, key: key, strategy: .sequential, lifeSeconds: Self.findingSeconds)
-        let tried = try await claims.grant(wanted, isDryRun: true)
+        let tried = try await claims.grant(wanted, .init(isDryRun: true, isEntry: true))
         let likely = ScopedAddress(
             try IPAddress.checked(tried.claim.address).address, in: pool.routingDomain)
         let trial: Editor.Plan<EntryRequest, EditAnswer> = { request, state throws(ControlError) in
@@ -129,7 +129,7 @@ struct EntryOperations: Sendable {
     private func add(_ request: EntryRequest, claiming wanted: ClaimRequest)
         async throws(ControlError) -> EditAnswer
     {
-        let granted = try await claims.grant(wanted)
+        let granted = try await claims.grant(wanted, .init(isEntry: true))
         let result: Result<EditAnswer, ControlError>
         do throws(ControlError) {
             var answer = try await editor.run(request) { request, state throws(ControlError) in

@@ -12,8 +12,8 @@ package struct LocalNetwork: Sendable {
     /// Probes an address for a device, also through routers; `nil` unless the Smart Proxy probes.
     package var probe: DeviceProbe?
     /// Asks on this host's own link in a network whether a device has an address; `nil` in a
-    /// command that runs without an agent.
-    package var askNeighbour: (@Sendable (IPAddress, CIDR) async -> ProbeResult)?
+    /// command that runs without an agent. A fresh result rests on no earlier answer.
+    package var askNeighbour: (@Sendable (IPAddress, CIDR, _ isFresh: Bool) async -> ProbeResult)?
     /// Scans a range of a network from this host, and records the devices.
     package var scan: @Sendable (AddressRange, ClaimPool) async -> ScanResult = { _, _ in
         .noAddress
@@ -24,6 +24,7 @@ package struct LocalNetwork: Sendable {
     package var asksResolvers = false
     package var hints = DeviceHints()
     let inquiry = RouterInquiry()
+    let probeMemory = ProbeMemory()
 }
 
 extension SettingsProposer? {

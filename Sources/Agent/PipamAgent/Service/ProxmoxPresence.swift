@@ -5,13 +5,20 @@ import Proxmox
 import Synchronization
 import Threads
 
-/// Reports which hosts Proxmox sees online: from its file system, else from its API. It is asked
-/// only while members cannot be reached.
+/// Asks Proxmox what the replicated state may not know yet: which hosts are online while members
+/// cannot be reached, and whether a guest still exists before a claim is refused for it.
 final class ProxmoxPresence: Sendable {
-    /// The status waits for the API no longer than this.
+    /// A request waits for the API no longer than this.
     private static let timeout = Duration.seconds(1)
 
     private let last = Mutex<(hosts: Set<String>, end: ContinuousClock.Instant)?>(nil)
+
+    /// Whether the guest's host still has its configuration; `nil` if that cannot be found out.
+    func exists(_ guest: Guest, _ loaded: ConfigurationFile.Loaded) async -> Bool? {
+        guard let source = try? loaded.makeSource(cluster: guest.id.cluster) else { return nil }
+        return await firstOf(within: Self.timeout) { await source.exists(GuestPlace(guest)) }
+            .flatMap(\.self)
+    }
 
     /// The names of the hosts that Proxmox sees online; empty if that cannot be found out.
     func onlineHosts(_ loaded: ConfigurationFile.Loaded, cluster: ClusterID?) async -> Set<String> {

@@ -150,12 +150,16 @@ extension ReplicatedState {
     private static let draws = 16
 
     /// The lowest free address, or a random one if there is a seed. When none is left, the one that
-    /// has been unused for longest, of a released claim before an expired one.
+    /// has been unused for longest, of a released claim before an expired one; then a destroyed
+    /// guest's; then a device's.
     private func search(_ request: ClaimRequest, seed: UInt64?) -> Choice {
-        var found = free(for: request, seed: seed, isLastResort: false)
+        var found = free(for: request, seed: seed, resort: .first)
         if found == nil, rules.tiesClaimsToGuests, !request.hasAlternatives {
             found =
-                longestUnused(for: request) ?? free(for: request, seed: seed, isLastResort: true)
+                longestUnused(for: request)
+                ?? (rules.sparesDestroyedGuests
+                    ? free(for: request, seed: seed, resort: .last) : nil)
+                ?? free(for: request, seed: seed, resort: .devices)
         }
         return found.map(Choice.success)
             ?? .failure(.subnetFull(.pool(request.pool, range: request.range)))
@@ -181,13 +185,14 @@ extension ReplicatedState {
             }?.address
     }
 
-    /// Finds a free address: the lowest, or a random one if there is a seed. As a last resort,
-    /// addresses of ended claims and those only seen on the wire count as free.
-    private func free(for request: ClaimRequest, seed: UInt64?, isLastResort: Bool) -> IPAddress? {
+    /// Finds a free address: the lowest, or a random one if there is a seed.
+    private func free(
+        for request: ClaimRequest, seed: UInt64?, resort: TakenNumbers.Resort
+    ) -> IPAddress? {
         let hosts = request.pool.subnet.hostNumbers
         let inner = innerNumbers(of: request.pool, choosingIn: ranges(for: request))
         let taken = TakenNumbers(
-            forClaimsIn: request.pool, of: addressTable, isLastResort: isLastResort,
+            forClaimsIn: request.pool, of: addressTable, resort: resort,
             besides: excluded(for: request) + inner)
         for wanted in ranges(for: request) where wanted.overlaps(hosts) {
             let range = wanted.clamped(to: hosts)

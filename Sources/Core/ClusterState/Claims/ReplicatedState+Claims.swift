@@ -65,19 +65,26 @@ extension ReplicatedState {
     }
 
     private mutating func grant(_ address: IPAddress, to request: ClaimRequest) -> Claim {
+        let claim = newClaim(on: address, for: request)
+        if let ended = endedClaim(of: request.key, in: request.pool) {
+            endedClaims.remove(ended.slot)
+        }
+        claimTable.put(claim)
+        return claim
+    }
+
+    /// The claim that granting the address would make.
+    func newClaim(on address: IPAddress, for request: ClaimRequest) -> Claim {
         var claim = Claim(
             pool: request.pool, key: request.key, address: address, grantedAtIndex: index,
             grantedAtSeconds: clockSeconds,
             expiresAtSeconds: clockSeconds.adding(request.lifeSeconds),
             isOffer: request.isOffer && rules.provisionsHosts, followsGuest: request.followsGuest,
             guest: request.guest, maker: request.maker)
-        if let ended = endedClaim(of: request.key, in: request.pool) {
-            if ended.address == address { claim.guest = guest(of: request, after: ended) }
-            endedClaims.remove(ended.slot)
+        if let ended = endedClaim(of: request.key, in: request.pool), ended.address == address {
+            claim.guest = guest(of: request, after: ended)
         }
-        claim = following(claim)
-        claimTable.put(claim)
-        return claim
+        return following(claim)
     }
 
     /// Keeps a claim for longer if it was not confirmed. Refuses if another guest than its own is
@@ -165,7 +172,7 @@ extension ReplicatedState {
 
 extension ClaimRequest {
     /// Whether the address that the key already holds satisfies the request.
-    fileprivate func accepts(_ address: IPAddress) -> Bool {
+    func accepts(_ address: IPAddress) -> Bool {
         if let range, !range.contains(address) { return false }
         guard case .exactly(let wanted) = strategy else { return true }
         return wanted == address

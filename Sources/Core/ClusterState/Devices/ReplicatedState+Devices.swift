@@ -76,7 +76,7 @@ extension ReplicatedState {
 
     /// Whether a device has only replied for an address and is at others too, as with proxy ARP. A
     /// router is no proxy for being the gateway of several networks.
-    func mayBeProxy(_ device: Device, at address: ScopedAddress) -> Bool {
+    package func mayBeProxy(_ device: Device, at address: ScopedAddress) -> Bool {
         device.isReply && devices.isElsewhere(device.mac, than: address)
             && !devices.addresses(of: device.mac).allSatisfy {
                 addressTable.uses(of: $0).contains(where: \.isGateway)

@@ -38,14 +38,9 @@ package struct NetworkUsage: Sendable {
         used = TakenNumbers(usedIn: pool, of: table, seen: seen, besides: numbers(own)).runs
         let inner = state.innerNumbers(of: pool, choosingIn: network.ranges.map(\.numbers))
         let spared = numbers(own + known.likelyGateways) + inner
-        let sighted = [
-            state.devices.numbers(in: pool.space), state.behindGuests.numbers(in: pool.space),
-            table.heardAddresses(of: pool.space.family).numbers(in: pool.space),
-        ].flatMap { $0.runs(in: pool.subnet.numbers) }
         taken =
             TakenNumbers(
-                forClaimsIn: pool, of: table, isLastResort: true, seen: seen,
-                besides: spared + sighted
+                forClaimsIn: pool, of: table, resort: .last, seen: seen, besides: spared
             ).runs
         guestCount = Self.count(
             state.guestAddresses.living.numbers(in: pool.space).runs(in: pool.subnet.numbers))

@@ -181,7 +181,7 @@ extension AddressConflict {
     package enum Reason: String, Codable, Hashable, Sendable, CaseIterable {
         /// Another key holds the address.
         case held
-        /// A guest uses the address.
+        /// A guest or a device uses the address.
         case inUse = "in_use"
         /// The address is excluded from claims.
         case excluded
@@ -195,5 +195,7 @@ extension AddressConflict {
         case otherGrant = "other_grant"
         /// The cluster's limit on claims is reached.
         case claimsFull = "claims_full"
+        /// A DHCP server gives out addresses in the network, and its pool is not declared.
+        case unknownPool = "unknown_pool"
     }
 }

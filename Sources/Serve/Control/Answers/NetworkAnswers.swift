@@ -317,6 +317,9 @@ package struct GuestNetworkSettings: Codable, Hashable, Sendable {
     package var net = ""
     /// Why a guest would not reach the network, and the remedy; missing if nothing shows that.
     package var warning: String?
+    /// True if a guest with the declared `bridge` and `vlan` would cut the answering host off the
+    /// network; otherwise missing.
+    package var cutsOffHost: Bool?
 
     package init(address: String, prefixLength: Int) {
         self.address = address

@@ -112,7 +112,7 @@ extension Home {
         guard let answer else { return try require(mayBeFull, .workIsKept, "an address is free") }
         let line = Notebook.Line("claim \(key)", answer.claim.address)
         if !notebook.lines.contains(line) {
-            try check(given: line.value, notebook, warning: answer.warning)
+            try check(given: line.value, notebook)
         }
         books.notebook.lines.insert(line)
     }
@@ -149,7 +149,7 @@ extension Home {
             try require(
                 answer == nil || notebook.covers(full(name)), .workIsKept, "\(name) was not made")
             guard let address = answer?.address, notebook.entries != before.entries else { return }
-            try check(given: address, before, warning: answer?.warnings.joined())
+            try check(given: address, before)
         default: break
         }
     }

@@ -142,10 +142,13 @@ def without_length(address: str) -> str:
 
 
 def claim_first(query: dict[str, str]) -> None:
+    allows = bool(query["allow_device"])
     if query["wanted"]:
-        answer = claim(query, strategy="exact", address=without_length(query["wanted"]))
+        # Unless told otherwise, pipam takes an id with an address for a lost claim that returns.
+        address = without_length(query["wanted"])
+        answer = claim(query, strategy="exact", address=address, allow_device=allows)
     else:
-        answer = claim(query)
+        answer = claim(query, **({"allow_device": True} if allows else {}))
     try:
         heed_namesake(query, answer)
     except Refusal:

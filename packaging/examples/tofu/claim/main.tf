@@ -54,6 +54,13 @@ variable "address" {
   default     = null
 }
 
+variable "allow_device" {
+  description = "Take the address although a device uses it, such as the machine that it is for."
+  type        = bool
+  default     = false
+  nullable    = false
+}
+
 variable "stop_if_name_in_use" {
   description = "Fail, and not only warn, if a guest of that name runs elsewhere in the network."
   type        = bool
@@ -81,8 +88,10 @@ resource "terraform_data" "claim" {
   provisioner "local-exec" {
     interpreter = ["python3", "${path.module}/claim.py"]
     command     = "claim"
-    environment = { PIPAM_REQUEST = jsonencode(merge(self.input, { id = self.id })) }
-    quiet       = true
+    environment = {
+      PIPAM_REQUEST = jsonencode(merge(self.input, { id = self.id, allow_device = var.allow_device }))
+    }
+    quiet = true
   }
 
   # If this fails, a guest's claim ends ten minutes after the guest.

@@ -81,9 +81,13 @@ extension AddressTable {
         }
     }
 
-    /// Whether a claim is for the guest or NIC with this MAC address.
+    /// Whether a claim is for the guest or NIC with this MAC address, or for the guest behind whose
+    /// NIC it was seen at the claim's address.
     package func isHolder(_ mac: MACAddress, of claim: Claim) -> Bool {
         claim.key.mac == mac || guests(with: mac).contains { claim.isFor($0.guest, mac: mac) }
+            || sightings(at: claim.scopedAddress).contains { seen in
+                seen.device.mac == mac && seen.guests.contains { claim.isFor($0, mac: nil) }
+            }
     }
 
     /// The guests that have an address, except templates. Includes those awaited after a restore.

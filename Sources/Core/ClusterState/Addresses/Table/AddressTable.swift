@@ -33,7 +33,12 @@ package struct AddressTable {
     /// Whether nobody holds the address. It may still lie in a DHCP or reserved range, have been
     /// seen on the wire, or have had a former holder.
     package func isUnreserved(_ address: ScopedAddress) -> Bool {
-        uses(of: address).allSatisfy { !$0.useKind.countsAsUsed || $0.useKind.row.chosen == .last }
+        uses(of: address).allSatisfy { !$0.useKind.countsAsUsed || $0.useKind.row.chosen == .optIn }
+    }
+
+    /// Whether a host has the address, on any of its links.
+    package func isHosts(_ address: ScopedAddress) -> Bool {
+        state.hostAddresses[address] != nil || state.furtherHostAddresses[address] != nil
     }
 
     /// Whether a host, a guest or something behind a guest has the address.

@@ -48,9 +48,9 @@ extension AddressTable {
         let uses = uses(of: address)
         return uses.filter { use in
             switch verdict(on: use.useKind, for: applicant) {
-            case .yes: false
+            case .yes, .ifSilent: false
             case .no: true
-            case .own, .last: !isOwn(use, at: address, among: uses, to: applicant)
+            case .own, .last, .optIn: !isOwn(use, at: address, among: uses, to: applicant)
             }
         }
     }
@@ -70,6 +70,7 @@ extension AddressTable {
         guard state.rules.sharesAddressTable else {
             return [.claim, .guest, .destroyedGuest].contains(kind) ? .own : .yes
         }
+        if kind == .destroyedGuest, !state.rules.sparesDestroyedGuests { return .yes }
         return kind == .host && !state.rules.tiesClaimsToGuests ? .own : nil
     }
 }

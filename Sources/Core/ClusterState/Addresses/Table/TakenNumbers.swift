@@ -3,6 +3,23 @@ import Zones
 
 /// The addresses of one pool that have a use of certain kinds, as numbers.
 struct TakenNumbers {
+    /// Which addresses count as free although they have a use.
+    enum Resort {
+        case first
+        /// Those that go last.
+        case last
+        /// Those, and the addresses of devices.
+        case devices
+
+        fileprivate var waived: [UseKind.Verdict] {
+            switch self {
+            case .first: [.yes]
+            case .last: [.yes, .last]
+            case .devices: [.yes, .last, .optIn]
+            }
+        }
+    }
+
     private let bounds: ClosedRange<UInt128>
     /// The taken addresses of the kinds that may be numerous, shared with the state's indexes.
     private var indexes: [NumberRuns] = []
@@ -24,15 +41,12 @@ struct TakenNumbers {
     }
 
     /// The addresses that no claim is given.
-    ///
-    /// - Parameter isLastResort: without those that are given when nothing else is left.
     init(
-        forClaimsIn pool: ClaimPool, of table: AddressTable, isLastResort: Bool,
+        forClaimsIn pool: ClaimPool, of table: AddressTable, resort: Resort,
         seen: SeenInfrastructure? = nil, besides: [ClosedRange<UInt128>] = []
     ) {
         let kinds = UseKind.allCases.filter { kind in
-            let verdict = table.earlierVerdict(on: kind) ?? kind.row.chosen
-            return verdict != .yes && (verdict != .last || !isLastResort)
+            !resort.waived.contains(table.earlierVerdict(on: kind) ?? kind.row.chosen)
         }
         let seen = seen ?? SeenInfrastructure(table.state, overlapping: pool)
         self.init(kinds, in: pool, of: table, seen: seen, besides: besides)

@@ -15,6 +15,10 @@ enum UseKind: CaseIterable, Sendable {
         case own
         /// As `own`, but others too when nothing else is left.
         case last
+        /// As `last`, and after those; but the proposer refuses it unless the caller allows that.
+        case optIn = "opt-in"
+        /// As `yes`; but the proposer refuses it while a device answers there.
+        case ifSilent = "if silent"
     }
 
     /// What the use means for each applicant.
@@ -63,10 +67,10 @@ enum UseKind: CaseIterable, Sendable {
             Row("a record that an update key has written", .own, .own, .own, .yes, .yes)
         case .furtherHostAddress:
             Row("a host's further address, as on a NIC for backups", .own, .own, .own, .yes, .yes)
-        case .device: Row("a device that was seen", .last, .yes, .yes, .yes, .yes)
+        case .device: Row("a device that was seen", .optIn, .ifSilent, .yes, .yes, .yes)
         case .behindGuest:
-            Row("a further address behind a guest's NIC", .last, .yes, .yes, .yes, .yes)
-        case .destroyedGuest: Row("a destroyed guest", .yes, .yes, .yes, .yes, .yes)
+            Row("a further address behind a guest's NIC", .optIn, .ifSilent, .yes, .yes, .yes)
+        case .destroyedGuest: Row("a destroyed guest", .last, .yes, .yes, .yes, .yes)
         case .range:
             Row("a DHCP or reserved range, a broadcast address", .own, .own, .no, .yes, .own)
         case .endedClaim:

@@ -97,6 +97,9 @@ async function offerMove({ address, routing_domain }, { name, aliases, ...given 
  */
 function proxmoxSettings(settings, name) {
   const { net, ipconfig, bridge, vlan, address, gateway, warning } = settings;
+  if (settings.cuts_off_host) {
+    return [element('p', {}, 'Make no guest in this network yet.'), ...warningNotes([`${warning}`])];
+  }
   const family = address.includes(':') ? 'IPv6' : 'IPv4';
   const mac = /hwaddr=([^,]+)/.exec(net)?.[1];
   const model = mac ? `virtio=${mac}` : 'virtio';

@@ -12,20 +12,18 @@ extension Home {
     }
 
     /// Checks an address that pipam chose in the home's network.
-    mutating func check(given text: String, _ before: Notebook, warning: String?) throws {
+    mutating func check(given text: String, _ before: Notebook) throws {
         guard let address = IPAddress(text) else { return }
         exercised.insert("given address")
-        // devices.md: a key's former address, and the last one, are given with a warning.
-        let isWarned = warning?.contains("\(text)") == true
         let isKept = world.guests.values.contains { $0.configured == address }
         try expect(
-            (world.users[address] == nil || isWarned) && !isKept && !before.mentions(address),
+            world.users[address] == nil && !isKept && !before.mentions(address),
             "\(address) was given out")
     }
 
     /// Checks that a claim in the rack got the best address, and was not renumbered without need.
     func check(claimOf name: String, got number: Int?, isChosen: Bool, _ rack: Rack) throws {
-        let free = Rack.choices.filter { rack.isFree($0, for: name) }
+        let free = Rack.choices.filter { rack.isFree($0, for: name) && !rack.hasDevice(at: $0) }
         guard let number else {
             let isBlocked = rack.grants[name].map { rack.uses(of: $0.number).contains(.guest) }
             return try expect(!isChosen || isBlocked ?? free.isEmpty, "\(name) was refused")
@@ -35,12 +33,16 @@ extension Home {
             "\(name) got an address with the uses \(rack.uses(of: number))")
         guard isChosen else { return }
         if let former = rack.lastHolders.first(where: { $0.value == name })?.key,
-            rack.grants[name] != nil || rack.isFree(former, for: name)
+            // A device that was there before the claim ended may be the key's own machine.
+            rack.grants[name] != nil
+                || rack.isFree(former, for: name)
+                    && (number == former || !rack.hasDevice(at: former))
         {
             try expect(number == former, "\(name) was renumbered")
         } else {
             try expect(
-                rack.risk(of: number) == free.map(rack.risk).min(), "a safer address was free")
+                free.contains(number) && rack.risk(of: number) == free.map(rack.risk).min(),
+                "a safer address was free")
         }
     }
 
@@ -49,7 +51,7 @@ extension Home {
         var request = AddressClaimRequest(subnet: "lan", key: "stranger")
         request.dryRun = true
         if let answer = try? await pipam.operate({ try await $0.claims.claim(request) }) {
-            try check(given: answer.claim.address, notebook, warning: answer.warning)
+            try check(given: answer.claim.address, notebook)
         }
         if let rack = books.rack { try askAsStrangers(rack) }
         try await checkAddressesBehindGuests()

@@ -110,7 +110,7 @@ struct Installation {
         var control = Subjects(stateStore: store, parts: parts, host: "pve1") { now }
         control.signing = SigningServices(secrets: secrets)
         control.network.routers = { [.lan(1)] }
-        control.network.askNeighbour = { address, _ in
+        control.network.askNeighbour = { address, _, _ in
             users[address]?.min().map { .answered(MACAddress($0)) } ?? .silent
         }
         return (store, control)

@@ -18,8 +18,8 @@ struct Rack {
         static let taken = promised.union([
             .gateway, .nameServer, .nextAddress, .lease, .range, .backupNIC,
         ])
-        /// It may be in use, so it is chosen last.
-        static let doubtful: Set<Use> = [.device, .behindVM, .endedClaim]
+        /// It may be in use, so it is chosen last or not at all.
+        static let doubtful: Set<Use> = [.device, .behindVM, .destroyedGuest, .endedClaim]
         static let placeable: [Use] = [
             .record, .reservation, .entry, .sdnEntry, .lease, .device, .behindVM, .nextAddress,
             .backupNIC,
@@ -99,9 +99,13 @@ struct Rack {
             || uses(of: number).isDisjoint(with: Use.taken)
     }
 
+    func hasDevice(at number: Int) -> Bool {
+        !uses(of: number).isDisjoint(with: [.device, .behindVM])
+    }
+
     /// How likely it is that somebody counts on an address that is free.
     func risk(of number: Int) -> Int {
-        guard uses(of: number).isDisjoint(with: [.device, .behindVM]) else { return 3 }
+        guard !uses(of: number).contains(.destroyedGuest) else { return 3 }
         return lastHolders[number].map { released.contains($0) ? 1 : 2 } ?? 0
     }
 
