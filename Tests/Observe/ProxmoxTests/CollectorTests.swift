@@ -156,6 +156,24 @@ import Testing
         #expect(pauses == [5, 10, 20, 40, 80, 160, 320, 600, 600])
     }
 
+    @Test func theTimeToStartRunsOutWithoutANewList() throws {
+        var cluster = try VM.cluster()
+        try cluster.answer(
+            VM.interfaces,
+            """
+            {"result": [{"name": "eth0", "hardware-address": "bc:24:11:aa:bb:01",
+             "ip-addresses": [{"ip-address": "fe80::1", "prefix": 64}]}]}
+            """)
+        _ = try cluster.collect(.full, list: VM.list(VM.item(uptime: 100)))
+        let seconds = (1...300).first { _ in
+            cluster.now += .seconds(1)
+            cluster.collector.proceed(.due, in: .cluster, now: cluster.now)
+            cluster.run()
+            return cluster.collector.finish(isLate: false).reports.first?.addresses == .observed
+        }
+        #expect(seconds == 200)
+    }
+
     @Test func aGuestWithoutAddressYetIsAskedAgainSoon() throws {
         var cluster = try VM.cluster()
         try cluster.answer(

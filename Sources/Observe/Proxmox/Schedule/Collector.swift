@@ -159,7 +159,7 @@ struct Collector {
         guard let followed, followed == (digest.value(in: scope), scope) else { return false }
         for item in digest.items {
             guard let guest = guests[item.vmid] else { continue }
-            guard guest.goesOn(uptime: item.uptimeSeconds) else { return false }
+            guard guest.goesOn(uptime: item.uptimeSeconds, now: now) else { return false }
         }
         proceed(.changes, in: scope, now: now)
         return true

@@ -42,7 +42,9 @@ final class TrackedGuest {
     /// Somebody waits for its interfaces, so they are asked for even if no poll is due.
     var isPollRequested = false
 
+    /// The seconds since its start as last listed, and when that was.
     private var uptime: Int
+    private var listedAt: ContinuousClock.Instant
     private var pollDue: ContinuousClock.Instant?
     private var pace = PollPace()
     /// Since when it has been known to have its present lock.
@@ -59,13 +61,19 @@ final class TrackedGuest {
 
     /// The guest was started recently and has only link-local addresses, or none. Its former
     /// addresses are not gone but will come.
-    var isStarting: Bool { uptime < Self.startSeconds && !isSettled }
+    var isStarting: Bool { !isSettled && max(listedAt, polledAt ?? listedAt) < endOfStart }
+
+    /// When its time to start is over. The list may not be read again for many minutes.
+    private var endOfStart: ContinuousClock.Instant {
+        listedAt + .seconds(Self.startSeconds - min(max(uptime, 0), Self.startSeconds))
+    }
 
     init(
         _ entry: ResourceEntry, uptime: Int, now: ContinuousClock.Instant, isUrgent: Bool = false
     ) {
         self.entry = entry
         self.uptime = uptime
+        listedAt = now
         self.isUrgent = isUrgent
         pollDue = entry.runState == .running ? now : nil
         lockedSince = entry.lock == nil ? nil : now
@@ -88,7 +96,7 @@ final class TrackedGuest {
         if new.lock != entry.lock { lockedSince = new.lock == nil ? nil : now }
         entry = new
         // A node that has been silent lists no uptime.
-        if new.runState != .unknown { uptime = newUptime }
+        if new.runState != .unknown { record(uptime: newUptime, now: now) }
         if isStarted || isRestarted || new.runState == .stopped { observation = nil }
         if new.runState == .stopped {
             pollDue = nil
@@ -102,11 +110,16 @@ final class TrackedGuest {
 
     /// Updates the uptime of a guest whose entry has not changed. Returns `false` if the guest was
     /// started anew; `update` handles that.
-    func goesOn(uptime newUptime: Int) -> Bool {
+    func goesOn(uptime newUptime: Int, now: ContinuousClock.Instant) -> Bool {
         guard entry.runState != .unknown else { return true }
         guard entry.runState != .running || newUptime >= uptime else { return false }
-        uptime = newUptime
+        record(uptime: newUptime, now: now)
         return true
+    }
+
+    private func record(uptime newUptime: Int, now: ContinuousClock.Instant) {
+        uptime = newUptime
+        listedAt = now
     }
 
     /// Something happened to it that the list does not show, such as an interface that was plugged
@@ -245,5 +258,6 @@ final class TrackedGuest {
             + pace.pause(
                 after: answer, at: now, interval: interval, stretch: stretch, settings,
                 random: random)
+        if answer != nil, isStarting { pollDue = pollDue.map { min($0, endOfStart) } }
     }
 }
