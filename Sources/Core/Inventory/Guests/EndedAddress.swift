@@ -15,7 +15,7 @@ package struct EndedAddress: Hashable, Sendable {
         package var description: String {
             switch self {
             case .prefixEnded: "the router has replaced or withdrawn its prefix"
-            case .leaseOver: "its lease is over, and another device uses it"
+            case .leaseOver: "it was leased, and another device uses it now"
             case .leasedToOther: "another guest has leased it"
             case .moved: "it belongs to the NIC's former bridge, VLAN or network"
             case .notAnswering: "the VM no longer answers for it"

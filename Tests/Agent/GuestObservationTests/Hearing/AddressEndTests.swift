@@ -57,6 +57,35 @@ import Testing
         #expect(hosts.answer(100).isEmpty == (seconds != nil) && codes.isEmpty == (seconds != nil))
     }
 
+    @Test(arguments: [("dhcp", true), ("manual", false), ("10.0.0.5/24", false)])
+    mutating func aDeviceTakesAStoppedContainersLease(setting: String, isLost: Bool) throws {
+        try hosts.start()
+        let nic = "name=eth0,bridge=vmbr0,hwaddr=\(ListeningHosts.mac(100)),ip=\(setting)"
+        try hosts.write(100, .lxc, ["hostname": "g100", "net0": nic])
+        try hosts.run(100)
+        try hosts.look(into: 100, [["10.0.0.5/24"]])
+        try hosts.run(100, false)
+        try wait(10)
+        #expect(hosts.answer(100) == ["10.0.0.5"])
+        try phone(at: "10.0.0.5")
+        try wait(1)
+        #expect(hosts.answer(100) == (isLost ? [] : ["10.0.0.5"]))
+        try hosts.run(100)
+        try hosts.look(into: 100, [["10.0.0.5/24"]])
+        #expect(hosts.answer(100) == ["10.0.0.5"])
+    }
+
+    @Test(arguments: [true, false])
+    mutating func aDeviceTakesAStoppedVMsUnheardLease(usesDHCP: Bool) throws {
+        try start(["agent: 1"] + (usesDHCP ? ["ipconfig0: ip=dhcp"] : []))
+        try hosts.agent(of: 100, says: ["10.0.0.5/24"])
+        try hosts.run(100, false)
+        try phone(at: "10.0.0.5")
+        try wait(1)
+        #expect(hosts.answer(100) == (usesDHCP ? [] : ["10.0.0.5"]))
+        #expect(codes == (usesDHCP ? [] : ["guest_address_reused"]))
+    }
+
     @Test mutating func aReleasedLeaseIsOverAndDoesNotReturnAtTheStart() throws {
         try start()
         try lease("10.0.0.5", seconds: 86_400)

@@ -48,6 +48,7 @@ extension NICChoice {
         case .leaseOver:
             leftBehind.filter {
                 isLeasedToOther($0, validator) || isReusedAfterLease($0.address.address, validator)
+                    || isLeasedToDevice($0.address.address, validator)
             } + ipv6(checkedAs: .leaseRunOut)
         case .newLease: links(validator).flatMap { $0.displacedByLease() } + displacedIPv6Leases
         case .notAnswering: links(validator).flatMap { $0.notAnswering() } + silentIPv6(validator)
@@ -127,6 +128,24 @@ extension NICChoice {
         else { return false }
         return end <= facts.guest.nowSeconds
             && validator.isReused(address, on: interface, ofStopped: known)
+    }
+
+    /// Whether a device uses an address that the guest had from DHCP for an unknown time. Waiting
+    /// for the end of such a lease would leave the name at the device for ever.
+    private func isLeasedToDevice(_ address: IPAddress, _ validator: HeardAddressValidator) -> Bool
+    {
+        guard let known = facts.guest.known, let former = facts.former, address.isIPv4
+        else { return false }
+        let isOfUnknownLength =
+            if let lease = former.lease(of: address) {
+                // A server's answer without a length grants an infinite lease.
+                lease.lengthSeconds == nil && (known.kind == .lxc || !lease.isGranted)
+            } else {
+                // Of several addresses, one may be fixed inside the guest.
+                former.usesDHCP && former.addresses(of: .ipv4).count == 1
+            }
+        let scoped = ScopedAddress(address, in: interface.routingDomain)
+        return isOfUnknownLength && validator.device(at: scoped, afterStopOf: known) != nil
     }
 
     /// Returns the addresses that have a better replacement: one from the neighbour table if the
