@@ -238,6 +238,51 @@ import ZonePublishing
         #expect(await bench.perform(.show).zones.allSatisfy { $0.plan?.isEmpty ?? false })
     }
 
+    @Test(arguments: [UInt64(0), 600])
+    func theBrakeHoldsNoNameThatLeadsToAnotherGuest(graceSeconds: UInt64) async throws {
+        let bench = try await Bench(guests: 20)
+        var settings = await bench.stateStore.read { $0.fileSettings }
+        settings.graceSeconds = graceSeconds
+        try await bench.propose(.configure(settings))
+        #expect(await bench.perform(.write).written == 40)
+        let gone = await bench.stateStore.read { $0.guests.keys.filter { $0.vmid <= 108 }.sorted() }
+        try await bench.propose(.reportGone(gone))
+        try await bench.propose(.advance)
+        #expect(await bench.perform(.write, .pending).written == 0)
+        for number in 1...2 { try await bench.add(50 + number, address: "10.0.0.\(number)") }
+        _ = await bench.perform(.write, .pending)
+        #expect(try await bench.provider.entries[Self.key("web1.example.com")] == nil)
+        #expect(try await bench.provider.entries[Self.key("web3.example.com")] != nil)
+        #expect(await !bench.reconciler.hasWork())
+        for number in 3...8 { try await bench.add(50 + number, address: "10.0.0.\(number)") }
+        _ = await bench.perform(.write, .pending)
+        #expect(await bench.isInStep())
+    }
+
+    @Test(arguments: [UInt64(0), 600])
+    func theBrakeHoldsNoNameWhoseSuccessorCameFirst(graceSeconds: UInt64) async throws {
+        let bench = try await Bench(guests: 20)
+        var settings = await bench.stateStore.read { $0.fileSettings }
+        settings.graceSeconds = graceSeconds
+        try await bench.propose(.configure(settings))
+        #expect(await bench.perform(.write).written == 40)
+        for number in 1...8 { try await bench.add(50 + number, address: "10.0.0.\(number)") }
+        let gone = await bench.stateStore.read { $0.guests.keys.filter { $0.vmid <= 108 }.sorted() }
+        try await bench.propose(.reportGone(gone))
+        try await bench.propose(.advance)
+        _ = await bench.perform(.write, .pending)
+        #expect(await bench.isInStep())
+    }
+
+    @Test func theBrakeHoldsTheFormerNamesOfRenamedGuests() async throws {
+        let bench = try await Bench(guests: 20)
+        #expect(await bench.perform(.write).written == 40)
+        for number in 1...8 { try await bench.add(number, name: "other\(number)") }
+        #expect(await bench.perform(.write, .pending).written == 8)
+        #expect(try await bench.provider.entries[Self.key("web1.example.com")] != nil)
+        #expect(await !bench.reconciler.hasWork())
+    }
+
     /// After a power cut many guests may have new addresses. The changes that our own zones let
     /// pass are not held at the provider either, whichever node leads when they can be written.
     @Test(arguments: [PublishingRequest.Depth.pending, .everything])

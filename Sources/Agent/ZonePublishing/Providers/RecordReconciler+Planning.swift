@@ -8,8 +8,31 @@ import Threads
 import Zones
 
 extension RecordReconciler {
-    /// Plans one zone from the state and the provider's records.
+    /// Plans one zone from the state and the provider's records. Held changes of names that lead to
+    /// another guest are let through, and added to `work.sightings`.
     func plan(
+        _ request: PublishingRequest, updating work: inout Work, _ keys: Set<RecordSetKey>,
+        _ reading: Reading<RecordSetKey, RecordSet>, _ foreign: [RecordSetKey: ForeignAddresses],
+        _ zone: String
+    ) async -> RecordPlan {
+        let first = await plan(request, work, keys, reading, foreign, zone)
+        let held = first.held.flatMap(\.steps)
+        let misleading = await misleadingNames(among: held.compactMap(\.former))
+        guard !misleading.isEmpty else { return first }
+        work.sightings.formUnion(held.map(\.key).filter { misleading.contains($0.owner) })
+        return await plan(request, work, keys, reading, foreign, zone)
+    }
+
+    /// The owners of those of the provider's sets that lead to another guest than their own.
+    func misleadingNames(among sets: [RecordSet]) async -> Set<DomainName> {
+        guard !sets.isEmpty else { return [] }
+        let name = provider.name
+        return await stateStore.read { state in
+            MisleadingRecords(at: name, in: copy state).owners(among: sets)
+        }
+    }
+
+    private func plan(
         _ request: PublishingRequest, _ work: Work, _ keys: Set<RecordSetKey>,
         _ reading: Reading<RecordSetKey, RecordSet>, _ foreign: [RecordSetKey: ForeignAddresses],
         _ zone: String

@@ -29,6 +29,10 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
     var refusals: [RecordSetKey: (set: RecordSet, reason: String)] = [:]
     /// Pending sets that cannot be written for now, with the index at which they became pending.
     private var parked: [RecordSetKey: UInt64] = [:]
+    /// The parked sets that the brake holds, as the provider has them.
+    private var heldSets: [RecordSetKey: RecordSet] = [:]
+    /// The index of the state against which `heldSets` was last checked.
+    private var heldSetsIndex: UInt64?
     /// Zones that were added, removed or restored at the provider, and whose records still have to
     /// be marked as pending.
     private var changedZones: Set<DomainName> = []
@@ -67,6 +71,7 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
 
     /// Whether any pending records can be written now.
     package func hasWork() async -> Bool {
+        await unparkMisleadingNames()
         let name = provider.name
         let parked = parked
         return await stateStore.read { state in
@@ -77,7 +82,20 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
     /// Tries all pending records again with the next request.
     package func retryEverything() {
         parked = [:]
+        heldSets = [:]
         refusals = [:]
+    }
+
+    /// Has held sets planned again if their names have begun to lead to another guest.
+    private func unparkMisleadingNames() async {
+        guard !heldSets.isEmpty else { return }
+        let index = await stateStore.read { $0.index }
+        guard index != heldSetsIndex else { return }
+        heldSetsIndex = index
+        let names = await misleadingNames(among: Array(heldSets.values))
+        guard !names.isEmpty else { return }
+        parked = parked.filter { !names.contains($0.key.owner) }
+        heldSets = heldSets.filter { !names.contains($0.key.owner) }
     }
 
     /// Whether the surveys have shown that somebody else changed a zone of ours since everything
@@ -114,6 +132,7 @@ extension RecordReconciler {
             }
         }
         let term = try await stateStore.writingTerm(settling: settling)
+        await unparkMisleadingNames()
         let work = await work(for: request, under: term)
         await (provider as? any ZoneListing)?.list(added: work.addedZones)
         await (provider as? any ZoneProposing)?.propose(within: work.listBounds)
@@ -174,7 +193,12 @@ extension RecordReconciler {
     ) {
         let closed = Set(report.zones.filter { $0.plan == nil || !$0.isApproved }.map(\.zone))
         var stuck = Set(report.withoutZone.keys)
+        heldSets = heldSets.filter { work.pending[$0.key] == nil }
+        heldSetsIndex = nil
         for zone in report.zones {
+            for step in zone.plan?.held.flatMap(\.steps) ?? [] where work.pending[step.key] != nil {
+                heldSets[step.key] = step.former
+            }
             stuck.formUnion(zone.plan?.conflicts.map(\.key) ?? [])
             stuck.formUnion(zone.plan?.held.flatMap(\.steps).map(\.key) ?? [])
             stuck.formUnion(zone.refused.keys)
@@ -362,7 +386,7 @@ extension RecordReconciler {
         let foreign = await foreignAddresses(beside: wanted.keys, reading)
         report.besideForeign = Set(
             foreign.keys.filter { reading.entries[$0]?.ownership == .ours(isIntact: true) })
-        let plan = await plan(request, work, keys, reading, foreign, zone)
+        let plan = await plan(request, updating: &work, keys, reading, foreign, zone)
         report.plan = plan
         let steps = plan.groups.flatMap(\.steps)
         report.drifted = Set(steps.map(\.key).filter { work.pending[$0] == nil })
