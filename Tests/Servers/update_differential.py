@@ -49,6 +49,13 @@ def content(server: Sender) -> set[tuple[str, int, str, str]]:
     return {record for record in server.transfer(ZONE) if record[0] not in (ZONE, 'ns.' + ZONE)}
 
 
+def with_placeholders(records: set[tuple[str, int, str, str]]) -> set[tuple[str, int, str, str]]:
+    """BIND's records, and those by which pipam keeps wildcards from wpad and isatap."""
+    bases = {name[2:] for name, *_ in records if name.startswith('*.')}
+    return records | {(f'{label}.{base}', 60, 'PTR', 'reserved.invalid.')
+                      for base in bases for label in ('wpad', 'isatap')}
+
+
 def compare(bind: Sender, hosts: list[Sender], count: int) -> None:
     """Sends each update to BIND and to the next host, and compares after each."""
     codes = collections.Counter()
@@ -58,7 +65,7 @@ def compare(bind: Sender, hosts: list[Sender], count: int) -> None:
         theirs, ours = bind.send(fill(bind.message(ZONE), seed), is_tcp), host.send(message, is_tcp)
         assert ours == theirs, f'seed {seed}: {ours}, but {theirs} from BIND: {message}'
         codes[ours] += 1
-        theirs, ours = content(bind), content(host)
+        theirs, ours = with_placeholders(content(bind)), content(host)
         assert ours == theirs, (
             f'seed {seed}: only pipam has {ours - theirs}, only BIND {theirs - ours}: {message}')
     assert set(codes) == CODES, codes

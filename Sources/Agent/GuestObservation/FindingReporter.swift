@@ -48,7 +48,7 @@ extension Withholding {
     fileprivate var isAlarming: Bool {
         switch self {
         case .seenOnSeveralGuests, .addressHeld, .reverseNameKept, .illegalName, .tooLong,
-            .outsideZones, .notTrusted,
+            .outsideZones, .notTrusted, .discoveryName,
             .reserved, .staticName, .delegated, .staticZone, .nameHeld, .nameFull,
             .aliasWithoutTarget, .braked, .badSettings, .privateInPublicZone, .noName,
             .tooManyAddresses:

@@ -101,6 +101,10 @@ package struct DerivationRules: Hashable, Sendable {
     /// addresses, and an alias may be a wildcard.
     package var derivesNames: Bool { level >= Level.v030 }
 
+    /// Only the operator gives out `wpad` and `isatap`. No wildcard of a key or of a guest's notes
+    /// answers for them, or for a reserved name.
+    package var guardsDiscoveryNames: Bool { level >= Level.v090 }
+
     /// The brake counts guests and not record sets, and lets renamed and destroyed guests pass.
     package var brakesGuests: Bool { level >= Level.v030 }
 

@@ -42,10 +42,12 @@ extension ZoneSet {
     /// changes gets its next serial; returns the changes in canonical order.
     ///
     /// - Parameter divided: zones in which the operator changed delegations of inner zones.
+    /// - Parameter reviewed: the sets that were touched, keyed by zone.
     /// - Parameter makeSteps: gives the changes to make in one zone.
     mutating func update(
         _ apexes: Set<DomainName>, dividing divided: Set<DomainName> = [],
-        atSeconds seconds: UInt64, makeSteps: (inout ZoneSet, DomainName) -> [HeldSet]
+        reviewing reviewed: [DomainName: [HeldSet]] = [:], atSeconds seconds: UInt64,
+        makeSteps: (inout ZoneSet, DomainName) -> [HeldSet]
     ) -> [ZoneChange] {
         var divided = divided
         var pending = apexes.union(divided)
@@ -54,6 +56,7 @@ extension ZoneSet {
         while let apex = pending.max() {
             pending.remove(apex)
             var steps = makeSteps(&self, apex)
+            steps = addingPlaceholders(to: steps, reviewing: reviewed[apex] ?? [], in: apex)
             if divided.contains(apex) { steps += divide(apex) }
             let outer = zonesFollowing(steps, in: apex)
             divided.formUnion(outer)

@@ -38,6 +38,8 @@ package struct ZoneSet: Sendable {
     private(set) var innerZones: [DomainName: [DomainName]] = [:]
     /// The delegations to child zones, keyed by the parent's apex.
     var zoneCuts: [DomainName: ZoneCuts] = [:]
+    /// The names that have a placeholder against a wildcard, keyed by zone apex.
+    var placeholders: [DomainName: Set<DomainName>] = [:]
     private var reverseZones = ReverseIndex([])
     var index = ClaimIndex()
     /// PTR reservations: a guest gets an address's PTR record only with a MAC address listed here.
@@ -75,7 +77,7 @@ package struct ZoneSet: Sendable {
         touchDependents()
         award()
         var open: [DomainName: [HeldSet]] = [:]
-        for (key, wanted) in wantedSets() {
+        for (key, wanted) in wantedSets() where wanted != nil || !hasPlaceholder(key) {
             if let (outer, set) = delegation(of: key, as: wanted) {
                 open[outer, default: []].append(set)
             }
@@ -102,7 +104,8 @@ package struct ZoneSet: Sendable {
         // held record sets.
         let holding = brakes.compactMap { $0.value.held.isEmpty ? nil : $0.key }
         let apexes = Set(open.keys).union(holding)
-        return update(apexes, dividing: divided, atSeconds: seconds) { zones, apex in
+        return update(apexes, dividing: divided, reviewing: open, atSeconds: seconds) {
+            zones, apex in
             zones.settle(apex, open[apex] ?? [], isOperators: isOperators, atSeconds: seconds)
         }
     }
@@ -271,7 +274,7 @@ extension ZoneSet {
         atSeconds seconds: UInt64
     ) -> [ZoneChange] {
         let before = zones
-        let fixedNames = fixed.names.union(cutOwners)
+        let fixedNames = fixed.names.union(cutOwners).union(placeholders.values.joined())
         origins = ChangeOrigins(sightings: withPointers(sightings ?? []))
         rebuild(settings, hosts: hosts)
         if let change, rules.chargesOwnRemovals {
@@ -281,6 +284,7 @@ extension ZoneSet {
             since: before, fixedNames: fixedNames, isOperators: isOperators,
             isFirstCheck: sightings != nil, atSeconds: seconds)
         divideAll()
+        addAllPlaceholders()
         return changes(since: before, atSeconds: seconds)
     }
 
@@ -295,6 +299,7 @@ extension ZoneSet {
         rebuild(settings, hosts: hosts)
         restore(brakes)
         divideAll()
+        addAllPlaceholders()
         restore(journals)
         for apex in signed.keys { openAll(of: apex) }
     }
@@ -308,6 +313,7 @@ extension ZoneSet {
         reverseZones = ReverseIndex(settings.reverse)
         configuredApexes = Set(settings.forward + settings.reverse.map(\.apex))
         catalog = nil
+        placeholders = [:]
         zones = makeZones(servers: servers)
         fixed = FixedRecords(
             servers: servers, hosts: hosts, settings: settings, reverse: reverseZones,

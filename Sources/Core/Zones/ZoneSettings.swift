@@ -81,6 +81,8 @@ package struct ZoneSettings: Hashable, Sendable {
     /// The zone that lists the others for secondaries (RFC 9432); `nil` for none. It is left out if
     /// it lies within another zone or around one.
     package var catalog: DomainName?
+    /// The names that no wildcard of a key or of a guest's notes answers for. Empty before level 9.
+    package var reservedNames: Set<DomainName> = []
     /// How much of the guests' records may go or change within an hour.
     package var brake = Brake()
     /// The rules by which claims and the operator's records make the zones.

@@ -12,6 +12,8 @@ struct NamelessGuests: Sendable {
 
     private(set) var count = StatusAnswer.GuestCount()
     private(set) var notices: [Problem] = []
+    /// The guests that have no name because they are called `wpad` or `isatap`.
+    private var discovery: Set<GuestID> = []
 
     /// Counts the running guests, and groups those without a name by cause.
     init(
@@ -44,6 +46,7 @@ struct NamelessGuests: Sendable {
                 groups[nameless.cause, default: []].append(id)
                 if nameless.isDisplaced { displaced.insert(id) }
                 untrusted[id] = nameless.reason.commandToName(id)
+                if case .discoveryName = nameless.reason { discovery.insert(id) }
             }
         }
         if !waiting.isEmpty { notices.append(.awaitingUpgrade(waiting.sorted())) }
@@ -68,7 +71,10 @@ struct NamelessGuests: Sendable {
         for cause in Namelessness.Cause.allCases where cause != .refused && cause != .noDHCPAnswer {
             guard let code = cause.code, let ids = groups[cause]?.sorted() else { continue }
             let isApart = { (id: GuestID) in displaced.contains(id) || untrusted[id] != nil }
-            let parts = [ids.filter { !isApart($0) }, ids.filter(isApart)]
+            let parts = [
+                ids.filter { !isApart($0) }, ids.filter { isApart($0) && !discovery.contains($0) },
+                ids.filter(discovery.contains),
+            ]
             notices += parts.flatMap { state.mutes.split($0, code) }.map { ids in
                 let commands = ids.prefix(Self.shownCommands).compactMap { untrusted[$0] }
                 let first = state.guests[ids[0]].flatMap {
@@ -76,13 +82,18 @@ struct NamelessGuests: Sendable {
                 }
                 var remedies = first?.remedies(forListOf: ids.count) ?? []
                 if !commands.isEmpty { remedies = [.allowNames(commands)] + remedies.dropFirst() }
-                let words = commands.isEmpty ? cause.words : "a full name needs your consent"
+                let isDiscovery = discovery.contains(ids[0])
+                let consent =
+                    isDiscovery
+                    ? "wpad and isatap get Windows computers' traffic and need your consent"
+                    : "a full name needs your consent"
+                let words = commands.isEmpty ? cause.words : consent
                 var notice = Problem(
                     code, .guests, "\(ids.count) without a name, \(words): \(state.label(of: ids))",
                     remedies: remedies, items: ids.map(\.description),
                     namesAllItems: ids.count <= ReplicatedState.labelledGuests)
                 // The remedies are those of the first guest, but the problem outlasts that one.
-                notice.variant = "\(cause) \(isApart(ids[0]))"
+                notice.variant = isDiscovery ? "discovery" : "\(cause) \(isApart(ids[0]))"
                 return notice
             }
         }

@@ -78,6 +78,8 @@ struct NamelessGuest {
             "\(state.label(of: [other])) already has \(domain: name)"
         case .staticName(let name): "an entry or record of yours already has \(domain: name)"
         case .notTrusted: "a name with dots needs your consent"
+        case .discoveryName(let name):
+            "\(domain: name) needs your consent, since Windows computers send their traffic there"
         case .inTransition(let lock): "Proxmox has locked it (\(lock))"
         case .noAddress(let silence): Self.words(for: silence)
         case .noName: "it has none in Proxmox either"
@@ -186,7 +188,10 @@ extension Withholding {
     /// The command that gives a guest the full name that it may not take itself; `nil` for other
     /// reasons.
     func commandToName(_ id: GuestID) -> ShellCommand? {
-        guard case .notTrusted(let name, _) = self else { return nil }
-        return "pipamctl guest set \(id.vmid) --name \(name)"
+        switch self {
+        case .notTrusted(let name, _), .discoveryName(let name):
+            return "pipamctl guest set \(id.vmid) --name \(name)"
+        default: return nil
+        }
     }
 }

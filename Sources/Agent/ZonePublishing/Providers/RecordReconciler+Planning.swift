@@ -41,6 +41,7 @@ extension RecordReconciler {
         var impossible = reading.impossible(among: keys)
         for key in keys {
             guard let set = work.wanted[key] else { continue }
+            if set.isPlaceholder, reading.hasOthersRecords(at: key.owner) { continue }
             desired[key] = set
             if let refusal = refusals[key], refusal.set == set { impossible[key] = refusal.reason }
         }
@@ -118,6 +119,17 @@ extension RecordReconciler {
                 state.isAddedByUpgrade(set.hostName)
                     || set.key.type == .cname && state.isAddedByUpgrade(set.key.owner)
             }.map(\.key)
+        }
+    }
+}
+
+extension Reading<RecordSetKey, RecordSet> {
+    /// Whether somebody else has records at the name, so that no wildcard answers for it.
+    fileprivate func hasOthersRecords(at name: DomainName) -> Bool {
+        RecordType.published.contains { type in
+            guard let entry = entries[RecordSetKey(owner: name, type: type)] else { return false }
+            if case .ours = entry.ownership { return false }
+            return true
         }
     }
 }

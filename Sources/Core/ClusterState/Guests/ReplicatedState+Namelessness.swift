@@ -146,7 +146,7 @@ extension Withholding {
             .maturing, .otherNICUnmapped, .givenUp, .heardInVain, .overridden:
             .address
         case .notTrusted, .delegated, .staticZone, .privateInPublicZone, .braked, .virtualRouter,
-            .hostRoute, .movesAbout:
+            .hostRoute, .movesAbout, .discoveryName:
             .other
         case .notRoutable, .tunnel, .onePerPrefix, .noMapping, .tooManyAddresses,
             .reverseNameKept, .aliasWithoutTarget, .badSettings, .otherNICBesideOwn, .rewritten:

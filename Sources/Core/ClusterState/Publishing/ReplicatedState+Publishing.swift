@@ -151,9 +151,22 @@ extension ReplicatedState {
                 if let key = translatedKey(of: key, in: provider.view) {
                     providers[name]?.markPending(key, since: index, isSighting: isSighting)
                 }
+                markPlaceholdersPending(beside: key, to: name, isSighting: isSighting)
             }
         }
         markAliasesPending(of: keys)
+    }
+
+    /// Marks the placeholders beside a wildcard as pending for a provider with a view, which gets
+    /// them only together with the wildcard.
+    private mutating func markPlaceholdersPending(
+        beside key: RecordSetKey, to provider: String, isSighting: Bool? = nil
+    ) {
+        guard key.owner.isWildcard, settings.providers[provider]?.view != nil else { return }
+        for other in zones.placeholderKeys(beside: key.owner)
+        where zones.hasPlaceholder(other) && isOwable(other, to: provider) {
+            providers[provider]?.markPending(other, since: index, isSighting: isSighting)
+        }
     }
 
     /// Whether a record set can be pending for a provider, judged by its type and its zone.
@@ -208,6 +221,7 @@ extension ReplicatedState {
             if let key = translatedKey(of: key, in: view) {
                 providers[provider]?.markPending(key, since: index)
             }
+            markPlaceholdersPending(beside: key, to: provider)
         }
     }
 

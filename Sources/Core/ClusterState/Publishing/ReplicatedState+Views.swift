@@ -11,6 +11,7 @@ extension ReplicatedState {
         guard let view else { return set }
         let key = set.key
         guard view.holds(key.owner) else { return nil }
+        if zones.hasPlaceholder(key) { return hasWildcard(above: key.owner, in: view) ? set : nil }
         if key.type == .ptr {
             guard let address = zones.address(ofPointer: key.owner) else { return set }
             return pointer(at: key.owner, to: address, in: view)
@@ -31,6 +32,16 @@ extension ReplicatedState {
                 return target.flatMap { viewed($0, in: view) } != nil
             }
             return isLed ? set : nil
+        }
+    }
+
+    /// Whether a provider with this view gets a wildcard that could answer for the name.
+    private func hasWildcard(above name: DomainName, in view: ProviderView) -> Bool {
+        zones.wildcards(above: name).contains { wildcard in
+            [RecordType.a, .aaaa, .cname].contains { type in
+                let set = zones.set(RecordSetKey(owner: wildcard, type: type))
+                return set.flatMap { viewed($0, in: view) } != nil
+            }
         }
     }
 

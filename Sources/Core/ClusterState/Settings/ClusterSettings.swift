@@ -44,6 +44,7 @@ package struct ClusterSettings: Hashable, Sendable {
         resolved.forward = naming.zones
         resolved.reverse = try ReverseZone.covering(
             reverseNetworks, isClassless: isClassless, by: rules)
+        resolved.reservedNames = rules.guardsDiscoveryNames ? naming.reservedNames : []
         resolved.brake = brake
         resolved.isForProviders = !providers.isEmpty
         // Our zones have the hosts if no provider gets them from there. One with a view gets them

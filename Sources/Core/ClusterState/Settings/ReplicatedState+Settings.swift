@@ -237,7 +237,8 @@ extension ReplicatedState {
             names.formUnion(zone.names)
         }.union(firstHostNames)
         return zones.zones.filter { $0.key != zones.catalog }.compactMapValues { zone in
-            var lost = zone.names.subtracting(kept)
+            var lost = zone.names.subtracting(kept).subtracting(
+                zones.placeholderNames(in: zone.apex))
             if rules.chargesOwnRemovals {
                 // The brake cannot go on holding a guest's name whose zone leaves.
                 lost.subtract(

@@ -95,9 +95,10 @@ extension ReplicatedState {
         return nil
     }
 
-    /// Whether no update key may add records at the name: `wpad`, or a reserved name.
+    /// Whether no update key may add records at the name: `wpad`, `isatap` or a reserved name.
     func isBarredToKeys(_ name: DomainName) -> Bool {
         name.labels.first?.elementsEqual("wpad".utf8) == true
+            || rules.guardsDiscoveryNames && name.isDiscoveryName
             || settings.naming.reservedNames.contains(name)
     }
 

@@ -247,6 +247,10 @@ extension Naming {
         {
             return .reserved(name)
         }
+        let isOperators = isAssigned || isService && !isRequested
+        if rules.guardsDiscoveryNames, name.isDiscoveryName, !isOperators {
+            return .discoveryName(name)
+        }
         // Proxmox's name for a guest is always directly below the mapped domain.
         let isOrdinary = !isRequested && domain != nil && name.parent == domain
         if !isOrdinary, !isAssigned, !(right?.isTrusted ?? false) {

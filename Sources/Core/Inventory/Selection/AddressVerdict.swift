@@ -75,6 +75,7 @@ package enum Withholding: Hashable, Sendable {
     case rewritten(as: HostLabel)
     case notTrusted(DomainName, zone: DomainName)
     case reserved(DomainName)
+    case discoveryName(DomainName)
     case staticName(DomainName)
     case delegated(DomainName, at: DomainName)
     case staticZone(DomainName, zone: DomainName)
@@ -98,6 +99,7 @@ extension Withholding: CustomStringConvertible {
         case .overridden: " with pipamctl guest set"
         case .reverseNameKept: ", or free it with pipamctl address release"
         case .hidden: "; pipamctl guest unhide shows it again"
+        case .discoveryName: "; pipamctl guest set gives it"
         case .staticName: "; pipamctl record remove frees the name"
         case .braked: "; pipamctl plan apply --force lets it change"
         default: ""
@@ -181,6 +183,8 @@ extension Withholding: CustomStringConvertible {
         case .notTrusted(let name, let zone):
             "\(name) was chosen by the guest, and \(zone) does not trust its pool or tags"
         case .reserved(let name): "\(name) is reserved"
+        case .discoveryName(let name):
+            "\(name) needs your consent, since Windows computers send their traffic there"
         case .staticName(let name):
             "\(name) has records of your own"
         case .delegated(let name, let cut): "\(name) is under \(cut), which is delegated"

@@ -202,6 +202,7 @@ extension ZoneSet {
         }
         let sets = zone.sets.values.lazy.filter {
             RecordType.published.contains($0.key.type) && !isOwn($0.key) && !isKeyed($0)
+                && !hasPlaceholder($0.key)
         }
         return Set(sets.map(\.hostName)).union(brake.countedByGuest.keys)
             .union(brake.passed.changes.keys).count
@@ -209,7 +210,7 @@ extension ZoneSet {
 
     /// How many sets of guests are in a zone.
     private func guestSetCount(_ apex: DomainName) -> Int {
-        (zones[apex]?.count ?? 0) - (fixedCounts[apex] ?? 0)
+        (zones[apex]?.count ?? 0) - (fixedCounts[apex] ?? 0) - (placeholders[apex]?.count ?? 0)
     }
 }
 

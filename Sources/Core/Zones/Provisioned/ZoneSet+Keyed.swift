@@ -9,6 +9,8 @@ package enum Cover: Hashable, Sendable, CustomStringConvertible {
     case own, host, foreman
     case guest(GuestID)
     case key(String)
+    /// The name is `wpad` or `isatap`, which a key wrote while that was allowed.
+    case discoveryName
 
     package var description: String {
         switch self {
@@ -17,6 +19,7 @@ package enum Cover: Hashable, Sendable, CustomStringConvertible {
         case .foreman: "Foreman"
         case .guest(let id): "guest \(id.vmid)"
         case .key(let name): "key \(name)"
+        case .discoveryName: "the ban on wpad and isatap"
         }
     }
 }
@@ -101,7 +104,8 @@ extension ZoneSet {
         let isForemans = provisioned.types(at: name).contains {
             outranks($0) && provisionedSet(RecordSetKey(owner: name, type: $0)) != nil
         }
-        return isForemans ? .foreman : nil
+        if isForemans { return .foreman }
+        return rules.guardsDiscoveryNames && name.isDiscoveryName && !isApex ? .discoveryName : nil
     }
 }
 
