@@ -69,7 +69,7 @@
  * @typedef {{index: number, guests: GuestSummary[]}} GuestListAnswer
  * @typedef {{address: string, prefix_length: number, gateway?: string, name_servers: string[],
  *   domain?: string, bridge?: string, vlan?: number, ipconfig: string, net: string,
- *   warning?: string}} GuestNetworkSettings
+ *   warning?: string, cuts_off_host?: boolean}} GuestNetworkSettings
  * @typedef {{name?: string, aliases: string[], addresses: string[], link?: string}} GuestOverrides
  * @typedef {{name: string, type: string, ttl: number, data: string}} GuestRecord
  * @typedef {{vmid: number, type: string, node: string, status: string, name?: string,
