@@ -76,6 +76,7 @@ import Testing
     @Test(
         arguments: files + [
             "dhcp-range=10.0.0.100,10.0.0.199",
+            files[7] + "\n/ip pool\nadd name=q next-pool=p\n/ip dhcp-server\nadd address-pool=q",
             "subnet 10.0.0.0 netmask 255.255.255.0 {\n  range 10.0.0.100 10.0.0.199;\n}\n",
         ])
     func oneUndoTakesBackThePoolAndTheEntries(file: String) async throws {
@@ -113,12 +114,13 @@ import Testing
         files[7] + "\n/ip dhcp-server\nadd address-pool=p disabled=yes name=s",
         "# jan/02/2024 10:00:00 by RouterOS 6.49.10\n/ip dhcp-server\nadd address-pool=p name=s\n"
             + files[7],
+        files[7] + "\n/ip dhcp-server\nadd address-pool=other interface=bridge name=s",
         files[8].replacing("true", with: "false"),
     ])
     func theListHasThePoolOfAServerThatIsOff(file: String) async throws {
         let (control, alone) = try await home()
         let warnings = try await control.importList(file).warnings
-        #expect(warnings.contains { $0.contains(Self.pool) && $0.hasSuffix("its server is off") })
+        #expect(warnings.contains { $0.contains(Self.pool) && $0.hasSuffix("server uses it") })
         #expect(await pools(alone) == [Self.known])
     }
 

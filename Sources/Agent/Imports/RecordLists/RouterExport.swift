@@ -35,7 +35,7 @@ struct RouterExport {
         let hasMenu = lines.contains { menu($0) != nil }
         guard hasMenu || lines.contains(where: { $0.hasPrefix("add ") }) else { return nil }
         var present = hasMenu ? nil : Self.menus.first
-        let idlePools = Self.idlePools(in: lines)
+        let served = Self.servedPools(in: lines)
         for (line, entry) in Self.entries(lines) {
             var text = entry
             if text.hasPrefix("/") {
@@ -46,7 +46,7 @@ struct RouterExport {
             let settings = Self.settings(of: text)
             if Self.poolMenus.contains(present) {
                 pools += DHCPPool.all(in: settings["ranges"] ?? "", line: line)
-                    .map { $0.served(!idlePools.contains(settings["name"] ?? "")) }
+                    .map { $0.served(served?.contains(settings["name"] ?? "") ?? true) }
             } else if settings["disabled"] == "yes" {
                 omit(settings, line: line, since: "it is disabled")
             } else if Self.leaseMenus.contains(present) || settings["mac-address"] != nil {
@@ -58,22 +58,28 @@ struct RouterExport {
         nameLeases()
     }
 
-    /// The names of the pools whose DHCP servers are all disabled.
-    private static func idlePools(in lines: [String]) -> Set<String> {
+    /// The names of the pools that enabled DHCP servers use; `nil` if the file has no server.
+    private static func servedPools(in lines: [String]) -> Set<String>? {
         // An export leaves out default values, and RouterOS 6 makes a new server disabled.
         let usual = lines.prefix(5).contains { $0.contains("by RouterOS 6.") } ? "yes" : "no"
         var isServers = false
-        var isServed: [String: Bool] = [:]
+        var servers: [[String: String]] = []
+        var next: [String: String] = [:]
         for (_, entry) in entries(lines) {
             if entry.hasPrefix("/") { isServers = serverMenus.contains(where: entry.hasPrefix) }
-            guard isServers, entry.contains("address-pool=") else { continue }
-            let settings = settings(of: entry)
-            let isOn = settings["disabled"] ?? usual != "yes"
-            if let pool = settings["address-pool"] {
-                isServed[pool] = isServed[pool] == true || isOn
+            if isServers, entry.contains("interface=") || entry.contains("address-pool=") {
+                servers.append(settings(of: entry))
+            } else if entry.contains("next-pool=") {
+                let pool = settings(of: entry)
+                next[pool["name"] ?? ""] = pool["next-pool"]
             }
         }
-        return Set(isServed.filter { !$0.value }.keys)
+        var served: Set<String> = []
+        for server in servers where server["disabled"] ?? usual != "yes" {
+            var pool = server["address-pool"]
+            while let name = pool, served.insert(name).inserted { pool = next[name] }
+        }
+        return servers.isEmpty ? nil : served
     }
 
     /// Whether a file is the usual table of `/ip dhcp-server lease print`. Read as a hosts file, it

@@ -12,7 +12,7 @@ package struct DHCPPool: Hashable, Sendable {
 
     package let line: Int
     package let extent: Extent
-    /// `false` if the settings say that its server is off.
+    /// `false` if the settings say that no enabled server uses it.
     package private(set) var isInUse = true
 
     init(line: Int, extent: Extent) {

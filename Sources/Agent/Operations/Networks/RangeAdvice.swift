@@ -44,7 +44,8 @@ struct RangeAdvice {
         let rest = list.pools.count - PoolImport.limit
         return warnings(aboutPools: all.filter(\.isInUse), of: list)
             + all.filter { !$0.isInUse }.map {
-                "line \($0.line): the DHCP pool \($0) is not imported, since its server is off"
+                "line \($0.line): the DHCP pool \($0) is not imported, "
+                    + "since no enabled server uses it"
             } + (rest > 0 ? ["\(rest) more DHCP pools are not imported"] : [])
     }
 
