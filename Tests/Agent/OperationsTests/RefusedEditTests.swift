@@ -149,6 +149,13 @@ import Testing
         await expectRefusal("would lead to 10.0.0.30") { try await control.undo.undo(undo) }
     }
 
+    @Test func aNoteThatKeepsTheAddressIsNoNewHolder() async throws {
+        try await setRecord("10.0.0.30")
+        let undo = try await setRecord("10.0.0.200")
+        _ = try await control.importList("address,note\n10.0.0.30,keep\n")
+        #expect(try await control.undo.undo(undo).outcome == .done)
+    }
+
     @Test(arguments: ["claim", "entry", "guest"])
     func undoLeadsANameBackToItsFormerHolder(holder: String) async throws {
         try await give(to: holder)

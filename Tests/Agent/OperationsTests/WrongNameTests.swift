@@ -84,12 +84,20 @@ import Zones
         #expect(try await answers("b", "CNAME") == [])
     }
 
-    @Test(arguments: ["nas:8080", "10.0.0.40:8080", "nas.example.org:443"])
+    @Test(arguments: ["nas:8080", "10.0.0.40:8080", "nas.example.org:443", "www.example.org/a"])
     func anAliasHasNoPort(target: String) async throws {
         let refusal = await #expect(throws: ControlError.self) {
             try await set("films", "CNAME", target)
         }
         #expect(refusal?.problem.contains("port") == true)
+    }
+
+    @Test func norHasAMailServer() async throws {
+        await #expect(throws: ControlError.self) { try await set("shop", "MX", "10 mx:25") }
+    }
+
+    @Test func anExportsPlaceholdersAreNotImported() async throws {
+        #expect(try await load("wpad PTR reserved.invalid.\nnas A 10.0.0.40\n").added == 1)
     }
 
     @Test func anImportedLoopCanBeMended() async throws {

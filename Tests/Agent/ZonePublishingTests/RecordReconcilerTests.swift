@@ -259,14 +259,19 @@ import ZonePublishing
         #expect(await bench.isInStep())
     }
 
-    @Test(arguments: [UInt64(0), 600])
-    func theBrakeHoldsNoNameWhoseSuccessorCameFirst(graceSeconds: UInt64) async throws {
+    /// A clone that is still called as its original has no name.
+    @Test(arguments: [UInt64(0), 600], [nil, "web20"])
+    func theBrakeHoldsNoNameWhoseSuccessorCameFirst(graceSeconds: UInt64, clone: String?)
+        async throws
+    {
         let bench = try await Bench(guests: 20)
         var settings = await bench.stateStore.read { $0.fileSettings }
         settings.graceSeconds = graceSeconds
         try await bench.propose(.configure(settings))
         #expect(await bench.perform(.write).written == 40)
-        for number in 1...8 { try await bench.add(50 + number, address: "10.0.0.\(number)") }
+        for number in 1...8 {
+            try await bench.add(50 + number, name: clone, address: "10.0.0.\(number)")
+        }
         let gone = await bench.stateStore.read { $0.guests.keys.filter { $0.vmid <= 108 }.sorted() }
         try await bench.propose(.reportGone(gone))
         try await bench.propose(.advance)

@@ -99,6 +99,17 @@ import Zones
         #expect(try placeholders() == [])
     }
 
+    @Test mutating func anEqualRecordOfTheOperatorsOutlastsTheWildcard() throws {
+        try write("*.example.com")
+        let key = try StateUnderTest.key("wpad.example.com", .ptr)
+        let set = try #require(lab.state.zones.set(key))
+        try lab.apply(.editRecords(RecordEdit([.init(key, set)])))
+        try write("*.example.com", .deleteSet)
+        #expect(lab.state.zones.set(key) == set)
+        try lab.restart()
+        #expect(lab.state.zones.set(key) == set)
+    }
+
     @Test mutating func aWildcardInTheNotesDiffersFromTheOperators() throws {
         try lab.apply(.reportGuests([try lab.report(1) { $0.settings.aliases = ["*.apps"] }]))
         #expect(try placeholders() == ["isatap.apps", "wpad.apps"])

@@ -8,7 +8,7 @@ import Zones
 // stored ones stay, and an undo can bring them back.
 
 extension StaticReview {
-    /// Throws for a new name that no client asks for, and for a new CNAME that can lead nowhere. An
+    /// Throws for a new name that no client asks for, and for a new target that leads nowhere. An
     /// import only warns of these, since its former server has answered the same.
     func requireUsableNames(_ state: ReplicatedState) throws(ControlError) {
         let stored = state.zones.statics.sets
@@ -23,16 +23,18 @@ extension StaticReview {
                 remedy: "give one name, with only letters, digits and hyphens")
         }
         for case (let key, let set?) in changes
-        where key.type == .cname && set.data != stored[key]?.data {
+        where key.type != .ptr && set.data != stored[key]?.data {
             if warnings.contains(RecordFinding(.circularAlias, at: key)) {
                 throw .invalid(
                     "\(key): the alias would lead back to itself, so that nobody gets an answer",
                     remedy: "give a target that has an address")
             }
-            let labels = set.data.compactMap { key.type.target(of: $0) }.flatMap(\.labels)
-            if labels.contains(where: { $0.contains(UInt8(ascii: ":")) }) {
+            let new = set.data.filter { stored[key]?.data.contains($0) != true }
+            for target in new.compactMap(key.type.target) {
+                let marks = Array((target.isReverse ? ":" : ":/").utf8)
+                guard target.labels.joined().contains(where: marks.contains) else { continue }
                 throw .invalid(
-                    "\(key): an alias leads to a name, and cannot have a port",
+                    "\(key): the target is a name, and cannot have a port or a path",
                     remedy: "give the name alone")
             }
         }

@@ -18,7 +18,8 @@ struct ImportSelection {
     private static let namedSets = 50
 
     init(_ file: ZoneFileContent, _ request: ZoneImportRequest, _ state: ReplicatedState) {
-        sets = file.sets
+        // An export has placeholders, which pipam derives.
+        sets = file.sets.filter { !$0.value.isPlaceholder }
         if !file.secondNames.lines.isEmpty { addSecondNames(file, request, state) }
         if state.rules.separatesZones { leaveOutInnerZones(file, state) }
         leaveOutSigners(file, state)

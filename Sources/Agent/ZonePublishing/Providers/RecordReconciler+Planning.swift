@@ -44,6 +44,11 @@ extension RecordReconciler {
             if set.isPlaceholder, reading.hasOthersRecords(at: key.owner) { continue }
             desired[key] = set
             if let refusal = refusals[key], refusal.set == set { impossible[key] = refusal.reason }
+            if set.isPlaceholder, let reason = impossible[key] {
+                impossible[key] =
+                    "\(reason); so a key's or guest's wildcard answers for it there, until you run "
+                    + "pipamctl record add \(key.owner) A ADDRESS with an address of yours"
+            }
         }
         if request.isClean { desired = [:] }
         let missing = desired.values.filter { reading.entries[$0.key] == nil }

@@ -72,10 +72,12 @@ package struct MisleadingRecords {
         guard let entry = state.guests[id], let order = entry.addressStamps[address]?.order
         else { return nil }
         let type: RecordType = address.address.isIPv4 ? .a : .aaaa
-        let names = entry.nameStamps.filter {
+        let published = entry.nameStamps.filter {
             let data = state.zones.set(RecordSetKey(owner: $0.key, type: type))?.data ?? []
             return data.contains(address.address.octets)
         }
+        // A clone claims a name that stays with its original.
+        let names = published.isEmpty ? entry.nameStamps : published
         let isSteady = !names.isEmpty && names.values.allSatisfy { $0.order <= order }
         return Holder(id: id, order: order, isStranger: isSteady && entry.past.names[name] == nil)
     }

@@ -90,7 +90,10 @@ extension ZoneSet {
         for name in candidates where self.apex(of: name) == apex && name != apex {
             let key = RecordSetKey(owner: name, type: .ptr)
             let current = zones[apex]?.set(key)
-            let isThere = placeholders[apex]?.contains(name) == true && changed[key] == nil
+            // An equal record of the operator's takes its place without a step.
+            let isThere =
+                placeholders[apex]?.contains(name) == true && changed[key] == nil
+                && statics.sets[key] == nil
             let isNeeded = needsPlaceholder(name) { other in
                 other == key && isThere ? nil : changed[other] ?? zones[apex]?.set(other)
             }

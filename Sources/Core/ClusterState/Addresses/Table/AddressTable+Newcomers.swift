@@ -35,7 +35,8 @@ extension AddressTable {
         case .claim(let claim) where use.useKind == .claim:
             return claim.grantedAtIndex + state.orderOffset > change.order
                 && claim.grantedAtSeconds >= change.seconds
-        case .entry(let entry): return entry.order > change.order && entry.name != name
+        case .entry(let entry) where !entry.isNote:
+            return entry.order > change.order && entry.name != name
         case .keyRecord(let key, _) where isLeased:
             return (use.sinceSeconds ?? 0) >= change.seconds && key.owner != name
         default: return nil
