@@ -164,8 +164,9 @@ def declared_tag_that_cuts_off(lab: Lab) -> None:
     put_host_on(lab, "bond0.5")
     lab.start_pipam(SETTINGS + STATED)
     wait("the host's links", lambda: "bond0" in lab.host.ctl("topology"), pause=0.3)
-    done = lab.host.pipamctl("address", "claim", "lan", "--key", "web", "--print", "net0", status=1)
-    check("no line is printed", (done.stdout, "bond0.5" in done.stderr), ("", True))
+    line = ("address", "claim", "lan", "--key", "web", "--print", "net0")
+    done = lab.host.pipamctl(*line, refused="cut the host off at bond0.5")
+    check("no line is printed", done.stdout, "")
     check("nothing is claimed", lab.host.ask("address", "list")["claims"], [])
 
 

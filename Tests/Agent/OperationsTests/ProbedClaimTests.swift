@@ -113,6 +113,35 @@ import Threads
         #expect(try await claim("c", at: 40) == "40")
     }
 
+    @Test func severalProxiesMayTakeTurnsAndBeGuests() async throws {
+        plug(2...254, mac: Self.printer)
+        plug(stride(from: 2, to: 254, by: 3), mac: 0xBC24_1100_0000 + 101)
+        let given = [try await claim("a", upTo: 11), try await claim("b", upTo: 11)]
+        #expect(Set(given) == ["10", "11"])
+        #expect([try await claim("c", at: 40), try await claim("d", at: 41)] == ["40", "41"])
+    }
+
+    @Test func aServerAmongOtherDevicesIsNoProxy() async throws {
+        plug(2...241)
+        plug(10...209, mac: Self.printer)
+        #expect(try await claim("a", at: 20) == "in_use")
+        #expect(try await claim("a", upTo: 20) == "subnet_full")
+    }
+
+    @Test func aDeviceMayClaimWhereItHasAnsweredAnotherClaim() async throws {
+        plug([10], mac: Self.printer)
+        #expect(try await claim("a") == "11")
+        #expect(try await claim("00:1b:a9:00:00:01", upTo: 10) == "10")
+    }
+
+    @Test func aRefusedKeyKeepsItsFormerAddress() async throws {
+        #expect(try await claim("a", at: 11) == "11")
+        try await release("a")
+        plug([10, 11])
+        #expect(try await claim("a", upTo: 11) == "subnet_full")
+        #expect(try await claim("a") { $0.allowDevice = true } == "11")
+    }
+
     @Test func aNetworkFullOfDevicesIsNoProxy() async throws {
         plug(2...254)
         #expect(try await claim("a") == "subnet_full")

@@ -67,6 +67,14 @@ import Threads
         #expect(await claim("new") == "10.0.0.2")
     }
 
+    @Test(arguments: [true, false])
+    func aClaimIsAReservationOnlyIfTheLeaseFollowsIt(isFirst: Bool) async throws {
+        if !isFirst { try await lease("10.0.0.2") }
+        #expect(await claim("bc:24:11:00:00:66") == "10.0.0.2")
+        try await lease("10.0.0.2")
+        #expect(await claim("new").hasSuffix(isFirst ? "10.0.0.3" : "--dhcp FIRST-LAST"))
+    }
+
     @Test(arguments: [true, false]) func aZoneWithDHCPNeedsARangeInProxmox(hasDHCP: Bool)
         async throws
     {
@@ -102,6 +110,37 @@ import Threads
         }
         let answer = await claim("") { $0.name = "web1" }
         #expect(answer.hasSuffix(exists ? "--vmid 101" : "10.0.0.2"))
+    }
+
+    @Test(arguments: [true, false]) func soIsOneAtTheAddressOfANewEntry(exists: Bool) async throws {
+        let id = try cluster.report(101, "web1", []).guest.id
+        control.guestExists = { _ in exists }
+        control.collectNow = { [store = alone.stateStore] in
+            try? await store.propose([.reportGone([id])], atSeconds: WallClock.nowSeconds())
+            return nil
+        }
+        var request = EntryRequest(address: "10.0.0.1")
+        request.name = "printer"
+        #expect((try? await control.entries.add(request))?.address == (exists ? nil : "10.0.0.1"))
+    }
+
+    @Test func soIsAStoppedGuestAtTheLastAddress() async throws {
+        var guest = try cluster.report(102, "old", ["10.0.0.10/24"]).guest
+        try await apply(.reportGuests([GuestReport(guest: guest, addresses: .observed)]))
+        guest.runState = .stopped
+        try await apply(
+            .reportGuests([GuestReport(guest: guest, addresses: .unknown(reason: .stopped))]))
+        control.collectNow = { [store = alone.stateStore, id = guest.id] in
+            try? await store.propose([.reportGone([id])], atSeconds: WallClock.nowSeconds())
+            return nil
+        }
+        for exists in [true, false] {
+            control.guestExists = { _ in exists }
+            let answer = await claim("a") {
+                $0.range = .init(first: "10.0.0.10", last: "10.0.0.10")
+            }
+            #expect((answer == "10.0.0.10") == !exists)
+        }
     }
 
     /// Proxmox would move bond0.5, and with it the host's address, to a new bridge.

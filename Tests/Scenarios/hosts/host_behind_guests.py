@@ -82,7 +82,7 @@ def load_balancer(home: Home) -> None:
     check("a scan finds 40 addresses behind a container", behind, BALANCED)
     check("a claim passes them", next_free(home, BALANCED[0], "three"), "192.168.1.60")
     other = f"address claim lan --key four --address {BALANCED[0]}".split()
-    told = home.host.pipamctl(*other, status=1).stderr
+    told = home.host.pipamctl(*other, refused="--allow-device").stderr
     check("a claim by number is refused", node.mac in told, True)
     own = claim(home, f"lan --name g103 --address {BALANCED[1]}")
     check("the guest's own is not", own.get("warning"), None)

@@ -127,7 +127,8 @@ def claim(lab: Lab, key: str, *words: str, network: str = "lan", host=None) -> t
 
 
 def refusal(lab: Lab, key: str, *words: str) -> str:
-    return lab.host.pipamctl("address", "claim", "lan", "--key", key, *words, status=1).stderr
+    line = ("address", "claim", "lan", "--key", key, *words)
+    return lab.host.pipamctl(*line, refused="--allow-device").stderr
 
 
 def reports(lab: Lab) -> int:
@@ -155,7 +156,7 @@ def probing(lab: Lab) -> None:
     both = {("10.20.0.50", printer.mac), ("10.20.0.51", deaf.mac)}
     check("they are in the table", lab.devices(), both)
     told = refusal(lab, "b", "--address", "10.20.0.50")
-    check("by number it is refused", printer.mac in told and "--allow-device" in told, True)
+    check("by number it is refused", printer.mac in told, True)
     address, warning = claim(lab, "b", "--address", "10.20.0.50", "--allow-device")
     check("the flag takes it, with a warning", printer.mac in warning, True)
     deaf.leave()
@@ -230,7 +231,7 @@ def duplicates(lab: Lab) -> None:
     speak("n1", "10.20.0.2", "second")
     speak(Device().name, claim(lab, "plain", "--address", "10.20.0.30")[0])
     owner, squatter = Device(), Device("10.20.0.31/24")
-    speak(squatter.name, claim(lab, owner.mac, "--address", "10.20.0.31")[0])
+    speak(squatter.name, claim(lab, owner.mac, "--address", "10.20.0.31", "--allow-device")[0])
     await_hearing(lab)
     check("inner and own interfaces, virtual routers and unused claims", lab.notices(code), [])
     ip("link delete inner", inside=container)

@@ -151,7 +151,7 @@ def moving(home: Home) -> None:
     home.device(moved.address, mac=moved.mac)
     for guest in (moved, dead):
         becomes(f"{guest.name} is destroyed", lambda one=guest: "destroyed" in one.show())
-    line = f"pipamctl address claim lan --key new --range {moved.address}-192.168.1.112 --json"
+    line = f"pipamctl address claim lan --key new --range {moved.address}-{dead.address} --json"
     answer = json.loads(home.type(line))
     found = (answer["claim"]["address"], answer.get("warning"))
     check("a claim passes the destroyed guest that answers", found, (dead.address, None))

@@ -197,7 +197,7 @@ def misleading(lab: Lab) -> None:
 
 
 def forged(lab: Lab) -> None:
-    claim = lab.host.ask("address", "claim", "lab", "--key", "other")
+    claim = lab.host.ask("address", "claim", "lab", "--key", "other", "--address", "10.20.0.3")
     wanted = [own(CONTAINER), own(PROXY), claim["claim"]["address"], "192.168.1.5"]
     for address in wanted:
         speak(lab, FORGER, address)

@@ -21,8 +21,8 @@ package struct NetworkProbe: Sendable {
 package final class ProbeMemory: Sendable {
     /// What is known of one network.
     struct Findings {
-        /// The addresses at which something has answered.
-        var answered: Set<IPAddress> = []
+        /// The addresses at which each MAC address has answered.
+        var answered: [MACAddress?: Set<IPAddress>] = [:]
         /// `nil` until a claim has needed it.
         var survey: ProxySurvey?
     }
@@ -47,7 +47,7 @@ package final class ProbeMemory: Sendable {
             networks = networks.filter { now < $0.value.endSeconds }
             if networks[pool] == nil, networks.count >= Self.networkLimit { networks = [:] }
             var known = networks[pool] ?? (Findings(), now + Self.keptSeconds)
-            known.findings.answered.formUnion(new.answered)
+            known.findings.answered.merge(new.answered) { $0.union($1) }
             known.findings.survey = new.survey ?? known.findings.survey
             networks[pool] = known
         }

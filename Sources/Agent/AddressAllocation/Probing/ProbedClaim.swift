@@ -50,13 +50,11 @@ package struct ProbedClaim {
     private var results: [IPAddress: ProbeResult] = [:]
     /// The addresses that the claim passes over.
     private var spared: Set<IPAddress> = []
-    /// Those at which a device has answered, even if it has turned out to be a proxy.
-    private var answered: Set<IPAddress> = []
+    /// The addresses at which each device has answered, even if it has turned out to be a proxy.
+    private var answered: [MACAddress?: Set<IPAddress>] = [:]
     private var survey: ProxySurvey?
     /// The survey, once the claim ignores its proxy.
     private var proxy: ProxySurvey?
-    /// The MAC addresses of the devices that have answered.
-    private var devices: Set<MACAddress?> = []
 
     /// - Parameter probe: `nil` to go by the devices that were seen.
     package init(_ request: ClaimRequest, by claims: AddressClaims, probe: NetworkProbe?) {
@@ -99,7 +97,15 @@ package struct ProbedClaim {
             spared.insert(first.claim.address)
         }
         guard choosesNew else { return .needsNewAddress }
-        if proxy == nil { spared.formUnion(known?.answered ?? []) }
+        if proxy == nil, let answered = known?.answered, !answered.isEmpty {
+            let others = await claims.stateStore.read { state in
+                let table = state.addressTable
+                return answered.filter { mac, _ in
+                    mac.map { !table.isHolder($0, of: first.claim) } ?? true
+                }
+            }
+            spared.formUnion(others.values.joined())
+        }
         return try await searchSilent(until: end, after: first)
     }
 
@@ -107,19 +113,19 @@ package struct ProbedClaim {
     private mutating func searchSilent(
         until end: ContinuousClock.Instant, after first: ClaimForecast
     ) async throws(ClaimFailure) -> Result {
-        // A key that moves to another address must not lose its present one to a refusal.
-        let isMove = await claims.stateStore.read { [request] in
+        // A grant would end what the key has or had, also if it is withdrawn.
+        let hasPast = await claims.stateStore.read { [request] in
             $0.claim(of: request.key, in: request.pool) != nil
+                || $0.endedClaim(of: request.key, in: request.pool) != nil
         }
         while true {
-            switch try await attempt(looksAhead: isMove || !devices.isEmpty, after: first) {
+            switch try await attempt(looksAhead: hasPast || !answered.isEmpty, after: first) {
             case .settled(let result): return result
             case .device(let address, .answers(let mac)):
                 spared.insert(address)
-                answered.insert(address)
-                if !devices.insert(mac).inserted, await surveyed()?.isComplete == true {
-                    ignoreProxy()
-                }
+                let isRepeated = answered[mac] != nil
+                answered[mac, default: []].insert(address)
+                if isRepeated, await surveyed()?.isComplete == true { ignoreProxy() }
             case .device(let address, _) where proxy != nil: spared.insert(address)
             // The table offers a device that it knows only when no other address is left.
             case .device, .exhausted:
@@ -252,11 +258,10 @@ package struct ProbedClaim {
     /// Looks for proxy ARP, unless that was done.
     private mutating func surveyed() async -> ProxySurvey? {
         guard survey == nil, let probe else { return survey }
-        let store = claims.stateStore
-        let sample = await store.read { [request] in ProxySurvey.sample(of: request.pool, in: $0) }
-        survey = await ProxySurvey(of: sample, by: probe) { mac in
-            await store.read { $0.isOnGuest(mac) }
+        let sample = await claims.stateStore.read { [request] in
+            ProxySurvey.sample(of: request.pool, in: $0)
         }
+        survey = await ProxySurvey(of: sample, by: probe)
         results.merge(survey?.answers ?? [:]) { known, _ in known }
         return survey
     }

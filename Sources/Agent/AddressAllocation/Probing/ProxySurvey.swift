@@ -1,48 +1,51 @@
 import ClusterState
 import Inventory
 
-/// Whether one machine answers all over a network, as a router with proxy ARP does. Its answers
-/// then say nothing about an address. A server with many addresses leaves many others silent.
+/// The machines that answer all over a network, as routers with proxy ARP do. Their answers say
+/// nothing about an address. A server with many addresses leaves many others silent.
 struct ProxySurvey: Sendable {
     /// The most addresses that are probed, spread over the network.
     private static let sampleSize = 64
     /// How many of them are probed first. That settles it in most networks.
     private static let firstSampleSize = 8
-    /// One in so many addresses may be silent: a proxy leaves out those on its own side.
-    private static let silentOneIn = 10
+    /// A proxy answers at one in so many addresses at least: several may take turns.
+    private static let proxyOneIn = 8
+    /// If some addresses are silent, proxies may leave out one in so many: those on their own side.
+    private static let leftOutOneIn = 10
 
-    /// The answers of such a machine; empty if there is none.
+    /// The answers of such machines; empty if there are none.
     private(set) var answers: [IPAddress: ProbeResult] = [:]
-    /// Whether there is such a machine, and no address was silent.
+    /// Whether there are such machines, and no address was silent.
     private(set) var isComplete = false
+    private var proxies: Set<MACAddress?> = []
 
     /// Probes a sample of the network.
-    ///
-    /// - Parameter isGuests: whether a MAC address is a guest's, which answers for itself.
-    init(
-        of sample: [IPAddress], by probe: NetworkProbe, isGuests: (MACAddress) async -> Bool
-    ) async {
+    init(of sample: [IPAddress], by probe: NetworkProbe) async {
         let step = max(1, sample.count / Self.firstSampleSize)
-        let first = stride(from: 0, to: sample.count, by: step).map { sample[$0] }
-        var found = await Self.ask(first, probe)
-        guard Self.commonest(among: found).count > 1 || first.count == sample.count else { return }
+        var found = await Self.ask(
+            stride(from: 0, to: sample.count, by: step).map { sample[$0] }, probe)
+        guard Set(found.values.map(\.mac)).count < found.count else { return }
         found.merge(await Self.ask(sample.filter { found[$0] == nil }, probe)) { $1 }
         // Linux delays a proxy's answers at random, some for longer than a probe waits.
         let late = sample.filter { found[$0] == nil }
         guard late.count < found.count else { return }
         found.merge(await Self.ask(late, probe)) { $1 }
-        let silentCount = sample.count - found.count
-        guard silentCount * Self.silentOneIn <= sample.count else { return }
-        for (address, result) in found {
-            if let mac = result.mac, await isGuests(mac) { found[address] = nil }
+        let isFull = found.count == sample.count
+        // Answers without a MAC address may be from any number of machines.
+        let frequent = Dictionary(grouping: found.values, by: \.mac).filter { mac, own in
+            own.count >= max(2, sample.count / Self.proxyOneIn) && (isFull || mac != nil)
         }
-        let commonest = Self.commonest(among: found)
-        guard commonest.count > max(1, found.count / 2) else { return }
-        answers = commonest
-        isComplete = silentCount == 0
+        let proxied = found.filter { frequent[$0.value.mac] != nil }
+        let others = sample.count - proxied.count
+        guard isFull ? others < proxied.count : others * Self.leftOutOneIn <= sample.count else {
+            return
+        }
+        answers = proxied
+        proxies = Set(frequent.keys)
+        isComplete = isFull
     }
 
-    /// The addresses to probe in a network: evenly spread ones that are no host's.
+    /// The addresses to probe in a network: evenly spread ones that no host or guest has.
     static func sample(of pool: ClaimPool, in state: borrowing ReplicatedState) -> [IPAddress] {
         let numbers = pool.subnet.hostNumbers
         let span = numbers.upperBound - numbers.lowerBound
@@ -51,13 +54,11 @@ struct ProxySurvey: Sendable {
         return (0...gaps).map { place in
             let offset = gaps == 0 ? 0 : span / gaps * place + span % gaps * place / gaps
             return pool.space.address(numbers.lowerBound + offset)
-        }.filter { !table.isHosts(ScopedAddress($0, in: pool.routingDomain)) }
+        }.filter { !table.isHostsOrGuests(ScopedAddress($0, in: pool.routingDomain)) }
     }
 
-    /// Whether an answer with this MAC address is from that machine.
-    func isProxy(_ mac: MACAddress?) -> Bool {
-        answers.values.first.map { $0.mac == mac } ?? false
-    }
+    /// Whether an answer with this MAC address is from such a machine.
+    func isProxy(_ mac: MACAddress?) -> Bool { proxies.contains(mac) }
 
     /// The results at those addresses where something answers.
     private static func ask(_ addresses: [IPAddress], _ probe: NetworkProbe) async
@@ -69,14 +70,6 @@ struct ProxySurvey: Sendable {
             }
             return await group.reduce(into: [:]) { if $1.1.isAnswer { $0[$1.0] = $1.1 } }
         }
-    }
-
-    private static func commonest(among answers: [IPAddress: ProbeResult])
-        -> [IPAddress: ProbeResult]
-    {
-        let groups = Dictionary(grouping: answers, by: \.value.mac).values
-        let largest = groups.max { $0.count < $1.count } ?? []
-        return Dictionary(uniqueKeysWithValues: largest.map { ($0.key, $0.value) })
     }
 }
 

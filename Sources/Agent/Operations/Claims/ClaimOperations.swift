@@ -42,8 +42,9 @@ struct ClaimOperations: Sendable {
         do {
             return try await claimAsKnown(request)
         } catch {
-            guard case .addressConflict(_, _, let conflict) = error, let vmid = conflict.vmid,
-                await departures.hasLeft(vmid)
+            guard case .addressConflict(_, _, let conflict) = error else { throw error }
+            let pool = try await store.pool(request.subnet, request.routingDomain)
+            guard await departures.resolve(conflict, in: pool, range: try Self.range(request.range))
             else { throw error }
             return try await claimAsKnown(request)
         }

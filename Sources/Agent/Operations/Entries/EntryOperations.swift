@@ -38,8 +38,22 @@ struct EntryOperations: Sendable {
         guard isAddress || request.address.allSatisfy({ "0123456789.".contains($0) }) else {
             return await withGuestSettings(try await addNext(request), request)
         }
-        let answer = try await editor.run(request, needs: .edit("address add"), plan: Self.planAdd)
+        let answer = try await addNamed(request)
         return await withGuestSettings(await askingServers(about: answer, request), request)
+    }
+
+    /// Adds an entry at the request's address, also if the guest there has just been destroyed.
+    private func addNamed(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
+        do {
+            return try await editor.run(request, needs: .edit("address add"), plan: Self.planAdd)
+        } catch {
+            let guest = await store.read { state in
+                (try? state.entryAddress(request.address, request.routingDomain))
+                    .flatMap { state.guests(using: $0).first }
+            }
+            guard let guest, await claims.departures.hasLeft(guest.vmid) else { throw error }
+            return try await editor.run(request, plan: Self.planAdd)
+        }
     }
 
     /// Adds to the answer the network settings that a new guest would need at the entry's address.

@@ -54,6 +54,8 @@ package struct GuestEntry: Hashable, Sendable {
     var cededLabels: Set<String> = []
     /// The guest's recent history, such as its former names and addresses.
     var past = GuestPast()
+    /// When the guest stopped; `nil` if it runs, or if that was more than a restart's time ago.
+    package var recentStopSeconds: UInt64? { past.stoppedSeconds }
     /// When the guest's claims must be derived again even without a new report. This is not stored
     /// in snapshots.
     var reviewAtSeconds: UInt64?

@@ -17,13 +17,30 @@ extension AddressTable {
             let address = ScopedAddress(pool.space.address(number), in: pool.routingDomain)
             guard hasLease(address) else { continue }
             let uses = uses(of: address)
-            if !uses.contains(where: \.explainsLease),
+            if !uses.contains(where: { explainsLease($0, at: address) }),
                 let use = uses.first(where: { [.guest, .keyRecord].contains($0.useKind) })
             {
                 return (address.address, use)
             }
         }
         return nil
+    }
+
+    /// Whether a lease at the address comes from a reservation, or from a range that claims avoid.
+    private func explainsLease(_ use: AddressUse, at address: ScopedAddress) -> Bool {
+        switch use.usedBy {
+        case .reservation, .entry, .sdnEntry, .range: true
+        // A server that grants what was claimed before has been told to.
+        case .claim(let claim):
+            use.useKind == .claim
+                && state.guests(using: address).allSatisfy { id in
+                    let stamp = state.guests[id]?.addressStamps[state.published(address)]
+                    return claim.grantedAtIndex + state.orderOffset < stamp?.order ?? .max
+                }
+        case .host, .otherHostLink, .guest, .gateway, .record, .keyRecord, .nameServer, .device,
+            .behind:
+            false
+        }
     }
 
     /// Whether a guest has the address by DHCP, or a DHCP server has written a record for it.
@@ -44,18 +61,5 @@ extension GuestInterface {
         // Of several addresses, one may be fixed inside the guest.
         isLeased(address) || lease(of: address) != nil
             || usesDHCP && sightings(of: .ipv4).map(\.address.address) == [address]
-    }
-}
-
-extension AddressUse {
-    /// Whether a lease at the address comes from a reservation, or from a range that claims avoid.
-    fileprivate var explainsLease: Bool {
-        switch usedBy {
-        case .reservation, .entry, .sdnEntry, .range: true
-        case .claim(let claim): useKind == .claim && claim.key.mac != nil
-        case .host, .otherHostLink, .guest, .gateway, .record, .keyRecord, .nameServer, .device,
-            .behind:
-            false
-        }
     }
 }

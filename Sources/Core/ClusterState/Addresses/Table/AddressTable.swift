@@ -36,9 +36,10 @@ package struct AddressTable {
         uses(of: address).allSatisfy { !$0.useKind.countsAsUsed || $0.useKind.row.chosen == .optIn }
     }
 
-    /// Whether a host has the address, on any of its links.
-    package func isHosts(_ address: ScopedAddress) -> Bool {
+    /// Whether the address is a guest's own, or on any link of a host.
+    package func isHostsOrGuests(_ address: ScopedAddress) -> Bool {
         state.hostAddresses[address] != nil || state.furtherHostAddresses[address] != nil
+            || !state.guests(using: address).isEmpty
     }
 
     /// Whether a host, a guest or something behind a guest has the address.

@@ -98,7 +98,7 @@ async function offerMove({ address, routing_domain }, { name, aliases, ...given 
 function proxmoxSettings(settings, name) {
   const { net, ipconfig, bridge, vlan, address, gateway, warning } = settings;
   if (settings.cuts_off_host) {
-    return [element('p', {}, 'Make no guest in this network yet.'), ...warningNotes([`${warning}`])];
+    return [element('p', {}, 'Make no guest here yet.'), ...warningNotes([`${warning}`])];
   }
   const family = address.includes(':') ? 'IPv6' : 'IPv4';
   const mac = /hwaddr=([^,]+)/.exec(net)?.[1];
