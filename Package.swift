@@ -191,7 +191,8 @@ let agent: [Target] = [
         "Agent/NodeEnrolment", "Problems", "ConfigurationFiles", "GuardedFiles", "ClusterState",
         "Inventory", "Control", "OpenSSL", "Threads", "CSystemCalls"),
     module(
-        "Agent/StateStorage", "Problems", "NodeEnrolment", "GuardedFiles", "Inventory", "Planning",
+        "Agent/StateStorage", "Problems", "Documents", "NodeEnrolment", "GuardedFiles", "Inventory",
+        "Planning",
         "Records", "Zones", "ClusterState", "Consensus", "Control", "ControlServing", "HTTPClient",
         "OpenSSL", "TerminalText", "Threads", "CSystemCalls", log),
     module(
@@ -229,7 +230,8 @@ let agent: [Target] = [
         "Agent/Imports", "Inventory", "Records", "Zones", "ClusterState", "ZoneFiles", "Control",
         "InternationalNames", "TerminalText", "Documents", "Workbooks", "XMLReading"),
     module(
-        "Agent/Operations", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
+        "Agent/Operations", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",
+        "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles",
         "Inventory", "Planning", "Records", "Zones", "ClusterState", "Consensus", "PeerConnections",
         "Nameserver", "Signing", "Webhook", "Control", "ControlServing", "InternationalNames",

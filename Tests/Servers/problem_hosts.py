@@ -38,6 +38,7 @@ mount -t tmpfs tmpfs /dev/shm
 mount --bind etc /etc
 mount --rbind lib /var/lib
 mount --rbind run /run
+mount -t tmpfs tmpfs /var/backups
 echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start
 echo ready
 exec sleep infinity

@@ -177,7 +177,8 @@ enum ImportRules {
         Target(
             .agent, "StateStorage",
             [
-                "Problems", "NodeEnrolment", "GuardedFiles", "Inventory", "Planning", "Records",
+                "Problems", "Documents", "NodeEnrolment", "GuardedFiles", "Inventory", "Planning",
+                "Records",
                 "Zones", "ClusterState", "Consensus", "Control", "ControlServing", "HTTPClient",
                 "OpenSSL", "TerminalText", "Threads", "CSystemCalls", "Logging",
             ]),
@@ -247,7 +248,7 @@ enum ImportRules {
             .agent, "Operations",
             [
                 "AddressTags", "ProxmoxGuests", "Bridging",
-                "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
+                "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
                 "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
                 "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState",
                 "Consensus", "PeerConnections", "Nameserver", "Signing", "Webhook", "Control",

@@ -1,4 +1,5 @@
 package import ClusterState
+package import ConfigurationFiles
 package import Control
 package import Problems
 import Synchronization
@@ -104,6 +105,8 @@ package final class PartStatus: Sendable {
         package var metrics: Listener?
         /// Foreman's Smart Proxy; `nil` when it is off.
         package var smartProxy: Listener?
+        /// The settings that the web page was turned on with; `nil` while it is off.
+        package var page: Configuration.Web?
         /// The status of each provider, keyed by its name.
         package var providers: [String: ProviderStatus] = [:]
         /// What `pipam-observer` reports on this host; `nil` where it is not expected.

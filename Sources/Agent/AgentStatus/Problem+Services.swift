@@ -3,13 +3,18 @@ import TerminalText
 
 /// The problems that the agent's services raise.
 extension Problem {
-    /// The file has `ca_file` beside these keys, such as `proxmox.fingerprint`.
-    package static func fingerprintNotRequired(path: String, keys: [String]) -> Problem {
-        let named = keys.joined(separator: " and ")
-        return Problem(
-            .fingerprintNotRequired, .file(path),
-            "ca_file is set beside \(named), so other certificates of that CA are accepted too"
-        )
+    /// The Smart Proxy serves no HTTPS, since its section lacks `trusted_hosts`.
+    ///
+    /// - Parameter place: the file and line of that section.
+    package static func smartProxyUntrusted(place: String) -> Problem {
+        Problem(
+            .smartProxyDown, .agent,
+            "the Smart Proxy serves no HTTPS, since [smart_proxy] at \(place) lacks trusted_hosts",
+            remedies: [
+                Remedy(
+                    "set trusted_hosts there to the name in Foreman's client certificate",
+                    "then run `systemctl restart pipam`")
+            ])
     }
 
     /// The configuration asks for NetBox, and `warning` says what it lacks.

@@ -19,7 +19,7 @@ extension Configuration {
         package var httpListen: [Endpoint] = []
         /// The TLS certificate, key and client CAs; `nil` if only plain HTTP is served.
         package var files: Files?
-        /// Names of the allowed clients, in lower case; `nil` for all that have a certificate.
+        /// Names of the allowed clients, in lower case; `nil` only without TLS, for all.
         package var trustedHosts: Set<String>?
         /// The names of the modules that run.
         package var modules: Set<String> = Self.moduleNames

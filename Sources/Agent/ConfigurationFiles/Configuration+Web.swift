@@ -3,7 +3,7 @@ package import Inventory
 extension Configuration {
     /// The settings of this host's web interface.
     package struct Web: Equatable, Sendable {
-        /// The listen address; `nil` for all addresses.
+        /// The listen address; `nil` for that of Proxmox's own page.
         package var address: IPAddress?
         package var port: UInt16 = 8053
         /// Further names and addresses of this host.
@@ -21,5 +21,10 @@ extension Configuration {
         package var socket = "/run/pipam-web/agent.sock"
 
         package init() {}
+
+        /// The address that the page listens at; `nil` for all.
+        package var listenAddress: IPAddress? {
+            address ?? (try? PVEProxySettings.listenIP()).flatMap { IPAddress($0) }
+        }
     }
 }

@@ -99,6 +99,9 @@ package struct Configuration: Equatable, Sendable {
     package var metrics: Endpoint? = Self.usualMetrics
     /// The NetBox in which guests are entered; `nil` if there is none.
     package var netBox: NetBox?
+    /// Whether `ipam.netbox.fields` asks for the guests' notes, even if this host lacks the token;
+    /// `nil` without that key.
+    package var sendsNotes: Bool?
     /// The phpIPAM in which guests' addresses are entered; `nil` if there is none.
     package var phpIPAM: PHPIPAM?
     /// The settings of the web interface; `nil` if it is off.
@@ -126,6 +129,8 @@ extension Configuration {
         package var fingerprint: [UInt8]?
         /// SHA-256 of each certificate that this host's API may present, where pipam tracks them.
         package var hostFingerprints: [[UInt8]] = []
+        /// Whether the operator has set `fingerprint`, so that no CA can stand in for it.
+        package var isPinned: Bool { fingerprint != nil && hostFingerprints.isEmpty }
         /// Whether verification of the server's TLS certificate is skipped.
         package var isInsecure = false
         /// The time limit for one request.
@@ -293,19 +298,13 @@ extension Configuration {
 
     /// The settings for a NetBox server that guests are written to.
     package struct NetBox: Equatable, Sendable {
-        /// The values that `fields` may have.
-        package static let allFields = [
-            "name", "status", "device", "vcpus", "memory", "disk", "tags", "comments", "primary_ip",
-            "enabled", "vlan", "dns_name",
-        ]
-
         /// Scheme, host, port and path, without `/api`.
         package var url: String
         /// The API token.
         package var token: Secret
         /// The NetBox cluster that VMs are put into.
         package var cluster = "Proxmox VE"
-        /// The fields that are written; `nil` for all.
+        /// The fields that are written; `nil` for `NetBoxFields.usual`.
         package var fields: [String]?
         /// Values for other fields of new objects, by field.
         package var defaults: [String: String] = [:]

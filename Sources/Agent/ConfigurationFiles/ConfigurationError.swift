@@ -64,9 +64,11 @@ package struct ConfigurationProblem: Hashable, Sendable {
 extension ConfigurationProblem: CustomStringConvertible {
     /// `config.toml:12: proxmox.timeout: found ..., wanted ...`, as compilers do.
     package var description: String {
-        let place = line.map { "\(path):\($0)" } ?? path
-        return ([place, key].compactMap(\.self) + [message]).joined(separator: ": ")
+        ([place, key].compactMap(\.self) + [message]).joined(separator: ": ")
     }
+
+    /// The file with the line, if there is one: `config.toml:12`.
+    package var place: String { line.map { "\(path):\($0)" } ?? path }
 }
 
 /// Something in a configuration that works but should be known; it has the form of a problem.

@@ -15,6 +15,8 @@ package enum ConfigurationFile {
         case use
         /// `pipam enroll`: only `cluster` and `data_dir` count, and no secret is looked for.
         case enrolment
+        /// `pipam web prepare`: as for enrolment, with `web.enabled` of the shared file.
+        case page
     }
 
     /// A validated configuration, with the files that it came from and its warnings.
@@ -29,6 +31,10 @@ package enum ConfigurationFile {
         package let configuration: Configuration
         /// Digests of the provider settings, for comparison with other hosts.
         package let providers: ProviderDigests
+        /// Whether the shared file decides if this host serves the page.
+        package internal(set) var isPageShared = false
+        /// What the host's own file has of the keys that hosts can share, without secrets.
+        var shareable = DocumentNode(.table([]), line: 0)
         /// Things that work but should be known; log each.
         package internal(set) var warnings: [ConfigurationWarning]
 
@@ -70,12 +76,31 @@ package enum ConfigurationFile {
             document: try read(file.octets, DocumentFormat(path: path), path: path),
             surroundings: .init(
                 path: path, mode: file.mode, environment: environment,
-                isForEnrolment: purpose == .enrolment,
+                isForEnrolment: purpose == .enrolment || purpose == .page,
                 isProxmoxHost: FileContent.exists(proxmoxRoot)))
         guard purpose != .enrolment,
             let shared = SharedSettingsFile(in: source.document, proxmoxRoot: proxmoxRoot)
         else { return try source.decoded() }
-        return try load(source, beside: shared, for: purpose)
+        guard purpose == .page else { return try load(source, beside: shared, for: purpose) }
+        let document = lastReadable(shared, keptIn: source.dataDirectory).map {
+            SharedSettings.withPageSwitch(source.document, of: $0)
+        }
+        return try decode(document ?? source.document, surroundings: source.surroundings)
+    }
+
+    /// The shared file, or its last good version if it cannot be read or parsed; `nil` if there is
+    /// neither.
+    private static func lastReadable(_ file: SharedSettingsFile, keptIn dataDirectory: String)
+        -> DocumentNode?
+    {
+        let format = DocumentFormat(path: file.path)
+        switch file.read() {
+        case .content(let octets): if let document = try? format.read(octets) { return document }
+        case .absent: guard file.isNamed else { return nil }
+        case .hidden: break
+        }
+        return KeptSharedSettings.read(of: file.path, in: dataDirectory)?.content
+            .flatMap { try? format.read(Array($0.utf8)) }
     }
 
     /// Loads the configuration at `path` as it would be if its own or its shared file had other
@@ -147,7 +172,9 @@ package enum ConfigurationFile {
         }
 
         func decoded() throws(ConfigurationError) -> Loaded {
-            try ConfigurationFile.decode(document, surroundings: surroundings)
+            var loaded = try ConfigurationFile.decode(document, surroundings: surroundings)
+            loaded.shareable = SharedSettings.shareable(in: document)
+            return loaded
         }
 
         /// Decodes the host's own file merged with `content`, which is the shared file's current or
@@ -164,8 +191,11 @@ package enum ConfigurationFile {
                 loaded = try ConfigurationFile.decode(
                     try SharedSettings.merged(document, with: shared, path: path),
                     sharedPath: path, surroundings: surroundings)
+                loaded.shareable = SharedSettings.shareable(in: document)
+                let effective = SharedSettings.effective(shared, beside: document)
+                loaded.isPageShared = SharedSettings.pageSwitch(in: effective) != nil
                 loaded.warnings += SharedSettings.replacements(
-                    in: document, by: shared, paths: (own: surroundings.path, shared: path))
+                    in: document, by: effective, paths: (own: surroundings.path, shared: path))
             } else {
                 loaded = try decoded()
             }

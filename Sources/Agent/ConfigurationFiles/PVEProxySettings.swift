@@ -23,20 +23,28 @@ package struct PVEProxySettings: Equatable, Sendable {
 
     /// Reads the file, if there is one. Throws if it cannot be read, or has a wrong value.
     package static func current(path: String = path) throws(OperationError) -> Self {
+        try Self(try values(at: path))
+    }
+
+    /// `LISTEN_IP` as it is written, which may name an interface, as in `fe80::1%vmbr0`; `nil` for
+    /// all addresses. A mistake in another value does not matter.
+    package static func listenIP(path: String = path) throws(OperationError) -> String? {
+        try values(at: path)["LISTEN_IP"].flatMap { $0 == "::" ? nil : $0 }
+    }
+
+    private static func values(at path: String) throws(OperationError) -> [String: String] {
         let readable = FileCopies.readable(path)
         let octets: [UInt8]
         do {
             octets = try FileContent(path: readable, maximumOctets: 1 << 20).octets
         } catch {
-            if error.isMissing { return Self() }
+            if error.isMissing { return [:] }
             throw .failed(operation: "read", path: path, reason: error.reason)
         }
-        if let known = cache.withLock({ $0 }), known.octets == octets {
-            return try Self(known.values)
-        }
+        if let known = cache.withLock({ $0 }), known.octets == octets { return known.values }
         let values = try variables(in: readable)
         cache.withLock { $0 = (octets, values) }
-        return try Self(values)
+        return values
     }
 
     /// Sources the file with bash, as pveproxy does, and returns the non-empty variables of

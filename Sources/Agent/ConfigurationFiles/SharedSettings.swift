@@ -8,15 +8,15 @@ enum SharedSettings {
     /// Where it is in Proxmox's file system unless the configuration says otherwise.
     static let proxmoxName = "pipam/cluster.toml"
     /// The top-level keys allowed in the shared file; all others belong in each host's own file.
-    private static let keys: Set<String> = [
+    static let keys: Set<String> = [
         "mapping", "dns", "skip_cidrs", "only_tags", "only_pools", "skip_tags", "skip_pools",
         "ip_map", "stopped", "brake", "ipam", "full_reconcile_interval", "drift_check_interval",
         "name_source", "ipv6_inherit_ipv4_fqdn",
         "hand_over_vote", "network", "listening", "notify", "address_tags",
     ]
-    /// `[nameserver.keys]`, the only part of `[nameserver]` allowed in the shared file. Its TSIG
-    /// keys sign dynamic updates.
-    private static let keyTable = (section: "nameserver", name: "keys")
+    /// Sections of which the shared file may have one key: the TSIG keys, which sign dynamic
+    /// updates, and the page's switch.
+    static let singleKeys = ["nameserver": "keys", "web": "enabled"]
     /// Keys that are refused, since every member of the Proxmox web server's group can read the
     /// file; and the sections that they are in.
     private static let secrets = [
@@ -36,21 +36,42 @@ enum SharedSettings {
                     message: "found \(shared.summary), wanted a table")
             ])
         }
-        var problems = entries.filter { !keys.contains($0.key) && !hasOnlyKeys($0) }.map {
+        var problems = entries.filter { !keys.contains($0.key) && !hasSingleKey($0) }.map {
             ConfigurationProblem(
                 path: path, line: $0.line, key: $0.key, message: remedy(for: $0.key))
         }
         findSecrets(in: entries, below: "", path, &problems)
         guard problems.isEmpty else { throw .invalid(problems: problems) }
-        return overlay(moved(shared), on: own)
+        return overlay(moved(effective(shared, beside: own)), on: own)
     }
 
-    /// Whether the entry is a `[nameserver]` table with nothing but TSIG keys in it.
-    private static func hasOnlyKeys(_ entry: DocumentEntry) -> Bool {
-        guard entry.key == keyTable.section, case .table(let inner) = entry.node.value else {
+    /// The host's own document with the shared `web.enabled` alone.
+    static func withPageSwitch(_ own: DocumentNode, of shared: DocumentNode) -> DocumentNode {
+        guard let isOn = pageSwitch(in: effective(shared, beside: own)) else { return own }
+        let table = { DocumentNode(.table([DocumentEntry(key: $0, line: 0, node: $1)]), line: 0) }
+        return overlay(
+            table("web", table("enabled", DocumentNode(.boolean(isOn), line: 0))), on: own)
+    }
+
+    /// The value of `web.enabled` in a document.
+    static func pageSwitch(in document: DocumentNode) -> Bool? {
+        ConfigurationSection(document.asMeant(), path: []).section("web").boolean("enabled")
+    }
+
+    /// The shared document without `[web]` if this host has turned its page off.
+    static func effective(_ shared: DocumentNode, beside own: DocumentNode) -> DocumentNode {
+        guard pageSwitch(in: own) == false, case .table(let entries) = shared.value else {
+            return shared
+        }
+        return DocumentNode(.table(entries.filter { $0.key != "web" }), line: shared.line)
+    }
+
+    /// Whether the entry is a section of `singleKeys` with nothing but that key in it.
+    private static func hasSingleKey(_ entry: DocumentEntry) -> Bool {
+        guard let key = singleKeys[entry.key], case .table(let inner) = entry.node.value else {
             return false
         }
-        return inner.allSatisfy { $0.key == keyTable.name }
+        return inner.allSatisfy { $0.key == key }
     }
 
     /// What to do about a key that the file must not have; it may only be misspelt.
@@ -61,7 +82,7 @@ enum SharedSettings {
             return "unknown key" + (meant.map { "; did you mean \($0)?" } ?? "")
         }
         return "belongs to each host's own file, not to the shared one; move it to "
-            + "/etc/pipam/config.toml"
+            + "/etc/pipam/config.toml" + (singleKeys[name].map { ", except \(name).\($0)" } ?? "")
     }
 
     /// Warnings for settings in the host's own file that the shared file overrides with other
@@ -147,7 +168,7 @@ enum SharedSettings {
     }
 
     /// Merges tables; any other value replaces the one below.
-    private static func overlay(_ upper: DocumentNode, on lower: DocumentNode) -> DocumentNode {
+    static func overlay(_ upper: DocumentNode, on lower: DocumentNode) -> DocumentNode {
         guard case .table(let new) = upper.value, case .table(var entries) = lower.value else {
             return upper
         }

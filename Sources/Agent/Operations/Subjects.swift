@@ -36,8 +36,10 @@ package struct Subjects: Sendable {
     package var proxyLog = RequestLog()
     /// The IPAM servers, which know addresses that others hold.
     package var addressServers = AddressServers()
-    /// The one-time login links to the web page; `nil` if this host serves no page.
-    package var webLinks: WebLinks?
+    /// This host's backups; `nil` on a witness, and without an agent.
+    package var backupWatch: BackupWatch?
+    /// The one-time login links to the web page.
+    package var webLinks = WebLinks { nil }
     /// The names of the hosts that Proxmox sees online.
     package var onlineHosts: @Sendable () async -> Set<String> = { [] }
     /// Asks Proxmox whether a guest still exists; `nil` if it does not say.
@@ -63,6 +65,7 @@ package struct Subjects: Sendable {
             settings.routes, history.routes, undo.routes, backups.routes, clusterStatus.routes,
             memberList.routes, members.routes, joins.routes, status.routes, health.routes,
             links.routes, muting.routes, notify.routes, resolverEdits.routes, providerList.routes,
+            restores.routes,
         ]
         return Router(Array(routes.joined()), events: events, host: peers)
     }
@@ -133,7 +136,10 @@ package struct Subjects: Sendable {
     var undo: UndoOperations { .init(editor: editor) }
     var backups: BackupOperations {
         .init(
-            store: store, peers: peers, files: files, signing: signing, awaitRestore: awaitRestore)
+            store: store, peers: peers, files: files, signing: signing, watch: backupWatch)
+    }
+    var restores: RestoreOperations {
+        .init(store: store, files: files, signing: signing, awaitRestore: awaitRestore)
     }
     var clusterStatus: ClusterStatusOperations {
         .init(store: store, peers: peers, cluster: cluster, survey: survey, states: stateComparison)
@@ -144,7 +150,9 @@ package struct Subjects: Sendable {
     var memberList: MemberListOperations { .init(store: store, peers: peers, cluster: cluster) }
     var members: MemberOperations { .init(store: store, peers: peers, cluster: cluster) }
     var joins: JoinOperations { .init(store: store, peers: peers, cluster: cluster) }
-    package var status: StatusOperations { .init(peers: peers, parts: parts, survey: survey) }
+    package var status: StatusOperations {
+        .init(peers: peers, parts: parts, survey: survey, backups: backupWatch)
+    }
     package var health: HealthOperations {
         .init(peers: peers, files: files, counters: counters, survey: survey)
     }
@@ -153,7 +161,8 @@ package struct Subjects: Sendable {
     package var metrics: AgentMetrics {
         .init(
             store: store, cluster: cluster, counters: counters, signing: signing,
-            comparison: comparison, proxyLog: proxyLog, survey: survey, health: health)
+            comparison: comparison, proxyLog: proxyLog, survey: survey, health: health,
+            backups: backupWatch)
     }
     package var survey: ProblemSurvey {
         .init(

@@ -100,6 +100,10 @@ extension Agent {
             // The settings are proposed once there is a cluster.
             try await files.replace(with: new)
         }
+        // The page is turned on and off at once. Its other settings wait for a restart.
+        let web = new.configuration.web
+        parts.update { $0.page = web == nil ? nil : $0.page ?? web }
+        pageSwitched.send()
         reportPendingRestart(for: new.configuration, isAskedFor: isAskedFor)
         parts.set(new.problems, of: .configuration)
         stateStore.failures.clear(.usingConfiguration)
@@ -109,7 +113,9 @@ extension Agent {
 
     /// Reports the changes of a new configuration that wait for a restart.
     private func reportPendingRestart(for new: Configuration, isAskedFor: Bool) {
-        let keys = new.changesNeedingRestart(since: loaded.configuration).joined(separator: ", ")
+        var inUse = loaded.configuration
+        inUse.web = parts.current.page
+        let keys = new.changesNeedingRestart(since: inUse).joined(separator: ", ")
         guard !keys.isEmpty else { return stateStore.failures.clear(.awaitingRestart) }
         stateStore.failures.set([.restartNeeded(for: keys)], of: .awaitingRestart)
         if isAskedFor {
@@ -158,9 +164,7 @@ extension ConfigurationFile.Loaded {
     var problems: [Problem] {
         let api: Problem? = sourceProblem == nil ? nil : .apiNotConfigured(path: path)
         let netBox = netBoxGap.map { Problem.netBoxUnused(path: $0.path, warning: "\($0)") }
-        let pins = Dictionary(grouping: fingerprintsBesideCAs, by: \.path).map { path, warnings in
-            Problem.fingerprintNotRequired(path: path, keys: warnings.compactMap(\.key))
-        }
-        return [api, netBox].compactMap(\.self) + pins.sorted()
+        let proxy = smartProxyGap.map { Problem.smartProxyUntrusted(place: $0.place) }
+        return [api, netBox, proxy].compactMap(\.self)
     }
 }

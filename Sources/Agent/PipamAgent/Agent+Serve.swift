@@ -1,3 +1,4 @@
+import AgentStatus
 import ClusterMembership
 import ClusterState
 import ConfigurationFiles
@@ -17,7 +18,7 @@ extension Agent {
         let subjects = subjects
         let configuration = loaded.configuration
         let problems = ProblemWatch(survey: subjects.survey, changed: problemsChanged)
-        let units = UnitWatch(servesPage: configuration.web != nil, parts: parts)
+        let units = UnitWatch(parts: parts) { await backupWatch?.advance(isDaily: $0) }
         return listeners(for: subjects, configuration) + [
             BackgroundService { await problems.run() },
             BackgroundService { await units.run() },
@@ -42,7 +43,8 @@ extension Agent {
         subjects.signing = signing
         subjects.comparison = comparison
         subjects.proxyLog = proxyLog
-        subjects.webLinks = loaded.configuration.web.map { web in WebLinks { web.url } }
+        subjects.backupWatch = backupWatch
+        subjects.webLinks = WebLinks { parts.current.page?.url }
         subjects.collectNow = {
             if let problem = files.loaded.sourceProblem { return problem }
             // The observer sends this host's guests by itself.

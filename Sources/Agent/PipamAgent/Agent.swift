@@ -31,6 +31,8 @@ package struct Agent: Sendable {
     let parts: PartStatus
     /// Sent when problems may have begun or ended that no part sets itself.
     let problemsChanged = Signal()
+    /// Sent when the web page may have been turned on or off.
+    let pageSwitched = Signal()
     let requests = CollectionRequests()
     /// What `pipam-observer` reports about this host.
     let host = HostView()
@@ -56,6 +58,8 @@ package struct Agent: Sendable {
     /// Holds the current configuration, and proposes its settings to the cluster.
     let files: SettingsProposer
     let mail: MailExchange
+    /// `nil` on a witness, which lacks the secrets for a backup.
+    let backupWatch: BackupWatch?
     /// The activities for configurations that were read again; only the latest counts.
     let replacements = AsyncStream.makeStream(
         of: Activity.self, bufferingPolicy: .bufferingNewest(1))
@@ -90,6 +94,7 @@ package struct Agent: Sendable {
         let feed = EventFeed(logger: logger)
         self.feed = feed
         parts = PartStatus(startedSeconds: WallClock.nowSeconds()) { feed.record($0, of: $1) }
+        parts.update { $0.page = configuration.web }
         cluster = try await ClusterRuntime(
             configuration: loaded.configuration, keepJournals: { store.keep($0) },
             publish: { try store.publish($0) }, logger: logger)
@@ -100,7 +105,12 @@ package struct Agent: Sendable {
         updateNotices = UpdateNotices(
             failures: store.updates.failures, cluster: cluster, parts: parts, logger: logger)
         devices = DeviceWatch(view: host, stateStore: cluster.stateStore, logger: logger)
-        mail = MailExchange(cluster: cluster, logger: logger) { configuration.web?.url }
+        mail = MailExchange(cluster: cluster, logger: logger) { [parts] in parts.current.page?.url }
+        backupWatch =
+            configuration.cluster.role == .full
+            ? BackupWatch(
+                stateStore: cluster.stateStore, parts: parts,
+                dataDirectory: configuration.dataDirectory) : nil
         files = SettingsProposer(loaded, stateStore: cluster.stateStore, logger: logger) {
             try ConfigurationFile.load(path: path, environment: environment)
         }

@@ -1,3 +1,5 @@
+import Documents
+
 /// One table of a settings file, as it is written. Its keys are sorted.
 struct SettingsTable {
     private let heading: String
@@ -49,16 +51,5 @@ struct SettingsTable {
     }
 
     /// A basic string of TOML.
-    static func quoted(_ text: String) -> String {
-        let escaped = text.unicodeScalars.map { scalar in
-            switch scalar {
-            case "\"", "\\": return "\\\(scalar)"
-            case "\n": return "\\n"
-            case "\0"..."\u{1F}", "\u{7F}":
-                return "\\u00\(scalar.value < 0x10 ? "0" : "")\(String(scalar.value, radix: 16))"
-            default: return String(scalar)
-            }
-        }
-        return "\"\(escaped.joined())\""
-    }
+    static func quoted(_ text: String) -> String { TOMLText.quoted(text) }
 }

@@ -7065,11 +7065,37 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
     set {_uniqueStorage()._transferVerdicts = newValue}
   }
 
+  /// From level 9 on.
+  package var removedKeys: [MessageRemovedKey] {
+    get {_storage._removedKeys}
+    set {_uniqueStorage()._removedKeys = newValue}
+  }
+
+  package var awaitedProviders: [String] {
+    get {_storage._awaitedProviders}
+    set {_uniqueStorage()._awaitedProviders = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// When a key for dynamic updates was removed.
+package nonisolated struct MessageRemovedKey: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var name: String = String()
+
+  package var seconds: UInt64 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
 }
 
 package nonisolated struct MessageSnapshotEnd: Sendable {
@@ -19042,7 +19068,7 @@ nonisolated extension MessageRecordStage: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0\u{4}F\u{3}transfer_verdicts\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0\u{4}F\u{3}transfer_verdicts\0\u{4}d\u{1}removed_keys\0\u{3}awaited_providers\0")
 
   fileprivate class _StorageClass {
     var _index: UInt64 = 0
@@ -19073,6 +19099,8 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
     var _isResolverStepDismissed: Bool = false
     var _orphanedAliases: [MessageOrphanedAliases] = []
     var _transferVerdicts: [MessageTransferVerdict] = []
+    var _removedKeys: [MessageRemovedKey] = []
+    var _awaitedProviders: [String] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -19111,6 +19139,8 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       _isResolverStepDismissed = source._isResolverStepDismissed
       _orphanedAliases = source._orphanedAliases
       _transferVerdicts = source._transferVerdicts
+      _removedKeys = source._removedKeys
+      _awaitedProviders = source._awaitedProviders
     }
   }
 
@@ -19157,6 +19187,8 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         case 601: try { try decoder.decodeSingularBoolField(value: &_storage._isResolverStepDismissed) }()
         case 602: try { try decoder.decodeRepeatedMessageField(value: &_storage._orphanedAliases) }()
         case 800: try { try decoder.decodeRepeatedMessageField(value: &_storage._transferVerdicts) }()
+        case 900: try { try decoder.decodeRepeatedMessageField(value: &_storage._removedKeys) }()
+        case 901: try { try decoder.decodeRepeatedStringField(value: &_storage._awaitedProviders) }()
         default: break
         }
       }
@@ -19253,6 +19285,12 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       if !_storage._transferVerdicts.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._transferVerdicts, fieldNumber: 800)
       }
+      if !_storage._removedKeys.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._removedKeys, fieldNumber: 900)
+      }
+      if !_storage._awaitedProviders.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._awaitedProviders, fieldNumber: 901)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -19290,10 +19328,47 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         if _storage._isResolverStepDismissed != rhs_storage._isResolverStepDismissed {return false}
         if _storage._orphanedAliases != rhs_storage._orphanedAliases {return false}
         if _storage._transferVerdicts != rhs_storage._transferVerdicts {return false}
+        if _storage._removedKeys != rhs_storage._removedKeys {return false}
+        if _storage._awaitedProviders != rhs_storage._awaitedProviders {return false}
         return true
       }
       if !storagesAreEqual {return false}
     }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageRemovedKey: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".RemovedKey"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}seconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.seconds) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 1)
+    }
+    if self.seconds != 0 {
+      try visitor.visitSingularUInt64Field(value: self.seconds, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageRemovedKey, rhs: MessageRemovedKey) -> Bool {
+    if lhs.name != rhs.name {return false}
+    if lhs.seconds != rhs.seconds {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

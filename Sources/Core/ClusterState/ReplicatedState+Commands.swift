@@ -115,7 +115,9 @@ extension ReplicatedState {
         case .reportResolver(let passed): resolvers.record(passed, among: zones)
         case .hideGuest(let hiding): return apply(hiding)
         case .keepMarks(let provider, let marks): keep(marks, for: provider)
-        case .forgetProvider(let name): formerProviders[name] = nil
+        case .forgetProvider(let name):
+            formerProviders[name] = nil
+            awaitedProviders.remove(name)
         case .provisionRecord(let provision): return apply(provision)
         case .reserveAddress(let reservation, let acceptsOffer):
             return reserve(reservation, acceptsOffer: acceptsOffer)

@@ -84,6 +84,8 @@ package struct ReplicatedState: Sendable {
     var formerProviders: [String: ProviderLedger] = [:]
     /// The ledgers of IPAM servers that left the settings; nothing is pending for them.
     var formerGuestLedgers: [String: GuestLedger] = [:]
+    /// The providers of a restored backup that have not been connected again. From level 9 on.
+    package internal(set) var awaitedProviders: Set<String> = []
     /// The addresses that keys have claimed.
     var claimTable = ClaimTable()
     /// The last claim on each address that has none now.
@@ -118,6 +120,8 @@ package struct ReplicatedState: Sendable {
     }
     /// When an update last succeeded, keyed by the name of its key. From level 5 on.
     package internal(set) var keySuccessSeconds: [String: UInt64] = [:]
+    /// The keys that no restore brings back. From level 9 on.
+    var removedKeys = RemovedKeys()
     /// The updates that their clients may still repeat, the latest last.
     var recentUpdates: [RecentUpdate] = []
     /// Who gave which static records, and imports under way.

@@ -342,6 +342,14 @@ package struct DerivationRules: Hashable, Sendable {
     /// A claim gets a destroyed guest's address only when no other is left.
     package var sparesDestroyedGuests: Bool { level >= Level.v090 }
 
+    /// Reports have guests' notes only if the settings ask for them. Below this level, a leader of
+    /// an earlier version would empty NetBox's comments for lack of them.
+    package var withholdsNotes: Bool { level >= Level.v090 }
+
+    /// The state remembers which update keys were removed, and which providers of a restored backup
+    /// have not been connected again. Backups hold the settings file.
+    package var tracksRestores: Bool { level >= Level.v090 }
+
     /// An import of entries records its DHCP pools in the same edit.
     package var importsPools: Bool { level >= Level.v090 }
 

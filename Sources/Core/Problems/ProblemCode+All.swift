@@ -15,13 +15,14 @@ extension ProblemCode {
         zoneWithheld, zoneDisputed, zoneDiffersElsewhere, statesDiffer,
         configurationUnusable, apiNotConfigured, apiFailing, apiNotReadYet, tokenLacksPrivilege,
         apiCallFailed, proxmoxNoQuorum, proxmoxHostOffline, guestNotListed, guestTooLarge, noDomain,
-        observerDown, pageUnusable, unitDown, nameServersUnreachable, sdnGatewayTaken,
-        tlsCertificateUnusable,
+        observerDown, pageUnusable, unitDown, backupMissing, nameServersUnreachable,
+        sdnGatewayTaken, tlsCertificateUnusable,
         tlsCertificateDates, metricsDown, smartProxyDown, smartProxyFiles, secondaryBehind,
         secondaryHasSignedCopy, updateRefused, signatureRefused, updateCovered,
         controlSocketDown, providerFailing, providerZoneBlocked, providerZoneUnapproved,
         providerBrake, providerZoneWarning, providerConflict, providerDrift, providerZoneLeft,
-        providerAbandoned, leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent, dsMismatch,
+        providerAbandoned, providerNotBack,
+        leaderProblem, zoneBrake, zoneNotSigned, keyWaitsForParent, dsMismatch,
         signaturesEnding, keysOnTooFewHosts, keysNotReadable, networkNotApplied, networkDrift,
         networkLimitExceeded, addressInUseTwice, tokenMissing, listeningFailed, publishingPaused,
         guestsNotRecorded,
@@ -31,8 +32,7 @@ extension ProblemCode {
         guestAddressReused, guestPrefixEnded, networkUnmapped, networkSplit, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestAliasTaken, guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts,
-        caEnding, recordsLeftBehind, restartNeeded, fingerprintNotRequired, dnstapUnread,
-        accessListIgnored, apiCaution,
+        caEnding, recordsLeftBehind, restartNeeded, dnstapUnread, pageNarrowed, apiCaution,
         providerUnused, providerLacksPermission, providerNameShared,
         entryMoved, entrySplit, recordOutsideZones, recordTargetMissing, recordMalformed,
         addressTagRemoved, addressTagsFailing,
@@ -253,6 +253,12 @@ extension ProblemCode {
         "unit_down", .error, .agent, title: "Service stopped",
         "One of pipam's systemd units has stopped or failed.",
         remedies: "run `systemctl restart UNIT`", "`journalctl -u UNIT` says why it stopped")
+    package static let backupMissing = Self(
+        "backup_missing", .error, .agent, title: "No recent backup",
+        "This host has run for three days without making a backup.",
+        remedies: "run `systemctl start pipam-backup`",
+        "`journalctl -u pipam-backup` says why it fails",
+        "to do without backups, run `systemctl disable --now pipam-backup.timer`")
 }
 
 // MARK: - Servers of the agent
@@ -286,7 +292,7 @@ extension ProblemCode {
         remedies: "free the port, or correct metrics.listen")
     package static let smartProxyDown = Self(
         "smart_proxy_down", .error, .smartProxy, title: "Smart Proxy down",
-        "The Smart Proxy cannot listen.",
+        "The Smart Proxy does not listen.",
         remedies: "free the port, or correct smart_proxy.listen")
     package static let smartProxyFiles = Self(
         "smart_proxy_files", .error, .smartProxy, title: "Smart Proxy files unusable",
@@ -363,6 +369,11 @@ extension ProblemCode {
         "provider_abandoned", .error, .provider, title: "Records left at a provider",
         "A provider that is no longer configured still has pipam's records.",
         remedies: "run `pipam clean --provider NAME`, or add --forget to leave them")
+    package static let providerNotBack = Self(
+        "provider_not_back", .error, .provider, title: "Provider not connected again",
+        "A provider of a restored backup is missing from this host's settings.",
+        remedies: "run `pipamctl restore FILE --write-settings`",
+        "to do without it, run `pipamctl provider remove NAME --keep-records`")
     package static let leaderProblem = Self(
         "leader_problem", .error, .cluster, title: "Problem on the leader",
         "The leader has a problem that this host's version does not know.",

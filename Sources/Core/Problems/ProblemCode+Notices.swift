@@ -146,21 +146,15 @@ extension ProblemCode {
         "restart_needed", .notice, .configuration, title: "Restart needed",
         "The configuration has a change that takes effect only with a restart.",
         remedies: "run `systemctl restart pipam`")
-    package static let fingerprintNotRequired = Self(
-        "fingerprint_not_required", .notice, .configuration, title: "Fingerprint is not required",
-        "A server has both fingerprint and ca_file, so every certificate of that CA is accepted.",
-        remedies: "keep only one of the two keys, then run `systemctl reload pipam`")
     package static let dnstapUnread = Self(
         "dnstap_unread", .notice, .nameServer, title: "dnstap is not read",
         "For two minutes, dnstap has had no reader, or one that misses messages.",
         remedies: "start the program that reads dnstap, or unset nameserver.dnstap")
-    package static let accessListIgnored = Self(
-        "access_list_ignored", .notice, .agent, title: "Access list ignored",
-        "After an upgrade, the page is open to addresses that Proxmox bars.",
-        remedies: """
-            check that the list admits your scripts, then run `pipamctl setup --proxmox-access-list`
-            """,
-        "to keep the page open, use --no-proxmox-access-list")
+    package static let pageNarrowed = Self(
+        "page_narrowed", .notice, .agent, title: "Page reaches fewer clients",
+        "Since an upgrade, the page follows LISTEN_IP or the access list of Proxmox.",
+        remedies: "check that your browsers and scripts reach the page",
+        "to decide it yourself, set web.listen or web.proxmox_access_list")
     package static let apiCaution = Self(
         "api_caution", .notice, .proxmox, title: "Check a Proxmox setting",
         "A Proxmox setting works, but may not be what you want.",

@@ -57,7 +57,8 @@ package struct ProblemCode: Sendable {
 
     /// Whether only the leader can detect the problem, so that other hosts ask the leader.
     package var isKnownToLeader: Bool {
-        part == .provider && self != .providerAbandoned || self == .proxmoxHostOffline
+        part == .provider && ![.providerAbandoned, .providerNotBack].contains(self)
+            || self == .proxmoxHostOffline
             || [.resolverFailing, .hostSplitOff, .hostTooOld].contains(self)
             || [.statesDiffer, .memberStalled, .settingsNotInForce].contains(self)
             || [.voterDead, .memberSilent, .zoneNotSigned, .providersDiffer, .removedHostBack]

@@ -27,6 +27,8 @@ package struct ProblemRegistry: Sendable {
         case formerCluster
         /// Asks systemd about the other units.
         case units
+        /// Counts the time without a backup.
+        case backups
         /// Carries out dynamic updates.
         case updates
         /// On the leader: checks the watched resolvers.

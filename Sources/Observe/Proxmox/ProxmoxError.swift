@@ -131,6 +131,8 @@ extension ProxmoxError: CustomStringConvertible {
         case .notYetValid: "check the clocks of this host and of that one (timedatectl)"
         case .otherName: "use a URL with a name or address of the certificate\(pin)"
         case .notTrusted: "set proxmox.ca_file to the cluster's pve-root-ca.pem\(pin)"
+        case .notPinned: "to trust proxmox.ca_file alone, remove proxmox.fingerprint\(pin)"
+        case .onlyPinned: "to trust proxmox.fingerprint alone, remove proxmox.ca_file"
         }
     }
 }

@@ -1,3 +1,5 @@
+import OpenSSL
+
 /// Why a request brought no answer. The first value of each case is the request, as method and URL
 /// without query. A status of 400 and above is an answer, not an error.
 package enum HTTPError: Error, Hashable, Sendable {
@@ -79,10 +81,18 @@ package enum CertificateProblem: Hashable, Sendable {
     case otherName
     /// No trusted CA issued the certificate.
     case notTrusted
+    /// Both a fingerprint and a CA have to hold, and the certificate has another fingerprint.
+    case notPinned
+    /// Both have to hold, and only the fingerprint does.
+    case onlyPinned
 
     /// Derives the problem from the words of OpenSSL's X509_verify_cert_error_string.
     package init(reason: String) {
-        if reason.hasPrefix("certificate has expired") {
+        if reason == PeerRefusal.notPinned {
+            self = .notPinned
+        } else if reason.hasSuffix(PeerRefusal.despitePin) {
+            self = .onlyPinned
+        } else if reason.hasPrefix("certificate has expired") {
             self = .expired
         } else if reason.hasPrefix("certificate is not yet valid") {
             self = .notYetValid
@@ -100,6 +110,8 @@ package enum CertificateProblem: Hashable, Sendable {
         case .notYetValid: "check the clocks of this host and of the server"
         case .otherName: "use a URL with a name of the certificate\(pin)"
         case .notTrusted: "if it is the right server, trust its CA (ca_file)\(pin)"
+        case .notPinned: "if it is the right server, remove fingerprint\(pin)"
+        case .onlyPinned: "to trust the fingerprint alone, remove ca_file"
         }
     }
 }

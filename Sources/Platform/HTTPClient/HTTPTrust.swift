@@ -13,16 +13,19 @@ package struct HTTPTrust: Hashable, Sendable {
     /// Every certificate is accepted. For test setups only: anybody on the way to the server can
     /// then read the token.
     package var acceptsAnyServer: Bool
+    /// A certificate has to be pinned and have a trusted chain, instead of either.
+    package var needsBoth: Bool
 
     /// Makes a trust policy: by default the system's CAs and nothing else.
     package init(
         caFile: String? = nil, includesSystemRoots: Bool = true,
-        fingerprints: [String] = [], acceptsAnyServer: Bool = false
+        fingerprints: [String] = [], acceptsAnyServer: Bool = false, needsBoth: Bool = false
     ) {
         self.caFile = caFile
         self.includesSystemRoots = includesSystemRoots
         self.fingerprints = fingerprints
         self.acceptsAnyServer = acceptsAnyServer
+        self.needsBoth = needsBoth
     }
 
     /// Reads the CA file and the fingerprints.
@@ -36,9 +39,10 @@ package struct HTTPTrust: Hashable, Sendable {
             }
             pinned.insert(fingerprint)
         }
-        let trust = PeerTrust(
+        var trust = PeerTrust(
             caFile: caFile, includesSystemRoots: includesSystemRoots,
             pinned: pinned, acceptsAnyPeer: acceptsAnyServer)
+        trust.needsBoth = needsBoth
         do {
             return try PeerVerifier(trust)
         } catch {

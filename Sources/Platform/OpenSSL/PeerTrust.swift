@@ -10,6 +10,8 @@ package struct PeerTrust: Hashable, Sendable {
     /// Every certificate is accepted. For test setups only: anybody on the way to the server can
     /// then read the token.
     package var acceptsAnyPeer: Bool
+    /// A certificate has to be pinned and have a trusted chain, instead of either.
+    package var needsBoth = false
 
     package init(
         caFile: String? = nil, includesSystemRoots: Bool = true,
@@ -24,6 +26,11 @@ package struct PeerTrust: Hashable, Sendable {
 
 /// Why a server was not accepted.
 package struct PeerRefusal: Hashable, Sendable {
+    /// The reason if a pin and a chain are needed, and the certificate is not pinned.
+    package static let notPinned = "its certificate is not the pinned one"
+    /// How the reason ends if both are needed, and only the pin holds.
+    package static let despitePin = ", although its certificate is the pinned one"
+
     /// What is wrong with the chain or the names, in OpenSSL's words.
     package let reason: String
     /// The certificate that the server showed, so that an operator can compare and pin it; `nil`

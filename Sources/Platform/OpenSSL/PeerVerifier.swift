@@ -20,13 +20,19 @@ package final class PeerVerifier: Sendable {
         guard let fingerprint = CertificateFingerprint(ofCertificate: leaf) else {
             return PeerRefusal(reason: lastErrorText(), fingerprint: nil)
         }
-        if trust.acceptsAnyPeer || trust.pinned.contains(fingerprint) { return nil }
+        let isPinned = trust.pinned.contains(fingerprint)
+        if trust.acceptsAnyPeer || isPinned && !trust.needsBoth { return nil }
+        if trust.needsBoth, !isPinned {
+            return PeerRefusal(reason: PeerRefusal.notPinned, fingerprint: fingerprint)
+        }
         let chain = X509_STORE_CTX_get0_untrusted(context)
         guard let objection = caCertificates.objection(toLeaf: leaf, chain: chain, host: host)
         else {
             return nil
         }
-        let others = trust.pinned.isEmpty ? "" : ", and its certificate is not the pinned one"
+        let others =
+            isPinned
+            ? PeerRefusal.despitePin : trust.pinned.isEmpty ? "" : ", and \(PeerRefusal.notPinned)"
         return PeerRefusal(reason: objection + others, fingerprint: fingerprint)
     }
 }

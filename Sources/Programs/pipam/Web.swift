@@ -26,16 +26,23 @@ struct Web: AsyncParsableCommand {
         @Flag(help: "Keep running, and write them again when a certificate changes.")
         var follow = false
 
+        @Flag(help: "Write nothing; the exit status says whether [web] is enabled.")
+        var dryRun = false
+
         func run() async throws {
             try await failing {
                 let path = common.config
                 let environment = common.environment
                 let isEnabled =
-                    follow
-                    ? try await WebPreparation.follow(
-                        path: path, environment: environment, into: place.directory)
-                    : try WebPreparation.run(
-                        path: path, environment: environment, into: place.directory)
+                    if dryRun {
+                        try WebPreparation.isEnabled(path: path, environment: environment)
+                    } else if follow {
+                        try await WebPreparation.follow(
+                            path: path, environment: environment, into: place.directory)
+                    } else {
+                        try WebPreparation.run(
+                            path: path, environment: environment, into: place.directory)
+                    }
                 guard isEnabled else { throw ExitCode(2) }
             }
         }

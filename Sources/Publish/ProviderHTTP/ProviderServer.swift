@@ -76,18 +76,29 @@ package struct ProviderServer: Sendable {
         switch error {
         case .unreachable, .timedOut, .busy, .broken:
             silence(error)
-        case .untrusted:
+        case .untrusted(_, let reason, _):
             ProviderError(
                 "the certificate of \(product) is not trusted: \(error)",
-                remedy: section.hasPrefix("dns.webhook")
-                    ? "add its CA to this host's trust store"
-                    : "set \(section).ca_file to its CA, or pin \(section).fingerprint")
+                remedy: remedy(for: CertificateProblem(reason: reason)))
         case .tooLarge, .invalidRequest:
             ProviderError(
                 "the request to \(product) cannot be sent: \(error)", remedy: "check \(section).url"
             )
         case .cancelled:
             ProviderError(.cancelled, reason: "\(error)")
+        }
+    }
+
+    private func remedy(for problem: CertificateProblem) -> String {
+        guard !section.hasPrefix("dns.webhook") else {
+            return "add its CA to this host's trust store"
+        }
+        let both = "\(section).ca_file and \(section).fingerprint must both hold"
+        return switch problem {
+        case .notPinned: "\(both); if it is the right server, correct or remove the fingerprint"
+        case .onlyPinned: "\(both); to trust the fingerprint alone, remove ca_file"
+        case .expired, .notYetValid, .otherName, .notTrusted:
+            "set \(section).ca_file to its CA, or pin \(section).fingerprint"
         }
     }
 

@@ -13,6 +13,13 @@ package enum BackupAPI {
             Field("recipient", \.recipient, .text(BackupRequest.maximumKeyOctets))
         ])
 
+    /// Tell this host's agent that a backup of it has just been saved.
+    ///
+    /// The agent cannot see the files, and reports the age of the newest backup by this.
+    /// - ID: reportBackup
+    package static let report = ControlOperation<Void, BackupStatus>(
+        .post("/v1/backup/saved", access: .root))
+
     /// Restore a backup into this empty cluster.
     /// - ID: restore
     /// - Body: A backup. If it is encrypted, put the private key in PEM format in front of it.

@@ -14,10 +14,12 @@ package enum ClusterAPI {
             answeredBy: .leaderIfAny))
 
     /// Make a token that lets one host join, once.
+    ///
+    /// Whoever joins gets the cluster's secrets, so this needs root.
     /// - ID: makeToken
     /// - Example: {expires_seconds: 900}
     package static let makeToken = ControlOperation<ClusterTokenRequest, ClusterTokenAnswer>(
-        .post("/v1/cluster/token", membersMayAsk: true), defaults: .init(),
+        .post("/v1/cluster/token", access: .root, membersMayAsk: true), defaults: .init(),
         fields: [
             Field(
                 "expires_seconds", \.expiresSeconds,

@@ -6,19 +6,16 @@ extension RestoreAnswer {
     package var needsAttention: Bool { !problems.isEmpty }
 
     package var text: String {
-        let parts = [
-            Wording.count(zones, "zone"), Wording.count(records, "record set"),
-            Wording.count(claims, "claim"), Wording.count(signedZones, "signed zone"),
-            Wording.count(settings, "setting"), guests.map { Wording.count($0, "guest") },
-            provisionedRecords.map { Wording.count($0, "record set") + " from Foreman" },
-            reservations.map { Wording.count($0, "reservation") },
-        ].compactMap(\.self)
         let file = settingsFile.map { "\nThe settings in the backup:\n\n" + $0.printableLines }
+        return summary + section("To do", problems.map(\.line)) + (file ?? "")
+    }
+
+    /// What is restored and what is not, without what is left to do.
+    package var summary: String {
         let hosts = members.joined(separator: ", ").printable
+        let content = holds.map { "\(isDryRun ? "It holds:" : "Restored:") \($0.printable).\n" }
         return "Backup of \(Wording.time(time)), cluster \(cluster), hosts \(hosts).\n"
-            + "\(isDryRun ? "It has" : "Restored:") \(parts.joined(separator: ", ")).\n"
-            + (isDryRun ? "" : Self.afterwards) + keptText + section("To do", problems.map(\.line))
-            + (file ?? "")
+            + (content ?? "") + (isDryRun ? "" : Self.afterwards) + keptText
     }
 
     private var keptText: String {
@@ -35,6 +32,20 @@ extension RestoreAnswer {
         OpenTofu, Ansible and Prometheus.
 
         """
+}
+
+extension RestoreAnswer.NeededSecret {
+    /// The secret's key in full, such as `ipam.netbox.token`.
+    package var name: String { (table + [key]).joined(separator: ".") }
+}
+
+extension BackupStatus {
+    /// A line with the newest backup's age; empty if there is neither a backup nor a timer.
+    func line(now: UInt64) -> String {
+        guard newestAt != nil || isDaily != nil else { return "" }
+        let age = newestAt.map { Wording.past($0, now: now) } ?? "none yet"
+        return "Newest backup: \(age)\(isDaily == false ? "; daily backups are off" : "")\n"
+    }
 }
 
 extension GuestHideAnswer {

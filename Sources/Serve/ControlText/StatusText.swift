@@ -28,7 +28,8 @@ extension StatusAnswer {
                     + (accepted.count > 1 ? " (and \(accepted.count - 1) more)" : ""),
         ]
         let hasProblems = !open.isEmpty || !accepted.isEmpty
-        return Prose.paragraph(head) + resolverLines + written.joined() + open.paragraphs()
+        return Prose.paragraph(head) + resolverLines + written.joined() + backupLine
+            + open.paragraphs()
             + nextStep + "\n"
             + ends.compactMap(\.self).map { Prose.paragraph($0) }.joined()
             + (hasProblems ? "Other remedies, and muting: pipamctl problem list\n" : "")
@@ -72,8 +73,11 @@ extension StatusAnswer {
         let all = section("To do", errors.map(\.line)) + noticeSection(notices)
         let end = all.isEmpty && areResolversFine ? "\nNothing needs to be done.\n" : all
         return "\(first)\(title)state \(stateIndex)\n\(publishing)\n\(sourceTable)\n"
-            + nameServerLine + resolverLines + providerTables + end + mutingLines + nextStep
+            + nameServerLine + resolverLines + backupLine + providerTables + end + mutingLines
+            + nextStep
     }
+
+    private var backupLine: String { backup?.line(now: time) ?? "" }
 
     private var areResolversFine: Bool { nextStep.isEmpty && failingResolver == nil }
 

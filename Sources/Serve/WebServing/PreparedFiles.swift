@@ -15,6 +15,8 @@ final class PreparedFiles: Sendable {
         let client: HTTPClient
         let proxmox: WebSettings.Proxmox
         let access: AccessList
+        /// The address to listen at; `nil` for all addresses.
+        let address: String?
         /// Proxmox's previous certificate fingerprints, which stay trusted after a renewal.
         fileprivate let formerFingerprints: [String]
         /// The raw content of the files, to detect changes.
@@ -61,13 +63,13 @@ final class PreparedFiles: Sendable {
             caFile: proxmox.authorityFile,
             includesSystemRoots: proxmox.authorityFile == nil && proxmox.fingerprints.isEmpty,
             fingerprints: proxmox.fingerprints + formerFingerprints,
-            acceptsAnyServer: proxmox.isInsecure)
+            acceptsAnyServer: proxmox.isInsecure, needsBoth: proxmox.needsBoth ?? false)
         settings.maximumConnections = 64
         return Content(
             context: try WebSettings.identity(in: directory).context(
                 protocols: [ListenerTLS.httpProtocol], asksForCertificates: false),
             client: try HTTPClient(settings), proxmox: proxmox,
-            access: prepared.clients?.list ?? AccessList(),
+            access: prepared.clients?.list ?? AccessList(), address: prepared.address,
             formerFingerprints: formerFingerprints, octets: octets)
     }
 }

@@ -11,6 +11,7 @@ import ServiceLifecycle
 ///                                 └──> Logins ──> Proxmox's API
 package struct WebServer: Service {
     private static let maximumConnections = 512
+    private static let addressInterval = Duration.seconds(3)
     private static let limits = HTTPListener.Limits(
         connections: maximumConnections, headerOctets: 32 << 10, idleTimeout: .seconds(10),
         writeDeadline: .seconds(60))
@@ -44,7 +45,24 @@ package struct WebServer: Service {
         }
     }
 
+    /// Listens at the prepared address, and moves when that changes with pveproxy's `LISTEN_IP`.
     private func listen() async throws {
+        while !Task.isCancelled {
+            let address = prepared.current.address
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                group.addTask { try await listen(at: address) }
+                group.addTask {
+                    while prepared.current.address == address {
+                        try await Task.sleep(for: Self.addressInterval)
+                    }
+                }
+                try await group.next()
+                group.cancelAll()
+            }
+        }
+    }
+
+    private func listen(at address: String?) async throws {
         var listener = HTTPListener(
             limits: Self.limits,
             tls: ListenerTLS(handshakeTimeout: .seconds(10), redirectsPlainHTTP: true) {
@@ -61,9 +79,9 @@ package struct WebServer: Service {
         }
         do {
             try await listener.run(
-                host: settings.address ?? "::", port: Int(settings.port), whenListening: announce)
+                host: address ?? "::", port: Int(settings.port), whenListening: announce)
         } catch let error as ListeningError
-            where settings.address == nil && error.code == EAFNOSUPPORT
+            where address == nil && error.code == EAFNOSUPPORT
         {
             try await listener.run(
                 host: "0.0.0.0", port: Int(settings.port), whenListening: announce)

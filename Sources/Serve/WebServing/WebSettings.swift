@@ -13,6 +13,8 @@ package struct WebSettings: Codable, Hashable, Sendable {
         package var authorityFile: String?
         /// Certificates that are accepted whoever issued them.
         package var fingerprints: [String] = []
+        /// The certificate needs one of `fingerprints` and the CA, instead of either.
+        package var needsBoth: Bool?
         package var isInsecure = false
         /// The API, and Proxmox's own page, are on this host.
         package var isOnThisHost = false

@@ -43,7 +43,7 @@ import Testing
         ]
         let loaded = try sample.load(text)
         #expect(loaded.configuration.netBox == expected)
-        #expect(loaded.warnings.map(\.key) == ["ipam.netbox.fingerprint"])
+        #expect(loaded.warnings.isEmpty)
     }
 
     /// The format of the Go program of the same name.

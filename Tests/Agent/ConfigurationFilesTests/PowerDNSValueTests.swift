@@ -41,7 +41,7 @@ import Testing
         expected.delay = .zero
         let loaded = try sample.load(text)
         #expect(loaded.configuration.powerDNS == expected)
-        #expect(loaded.warnings.map(\.key) == ["dns.powerdns.fingerprint"])
+        #expect(loaded.warnings.isEmpty)
     }
 
     /// The Go program of the same name needs `dns.provider`; here the section is enough.

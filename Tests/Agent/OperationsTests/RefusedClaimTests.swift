@@ -178,12 +178,12 @@ import Threads
         let fresh = try await RefusedClaimTests()
         #expect(await fresh.claim("script") == "10.0.0.2")
         let error = await #expect(throws: ControlError.self) {
-            try await fresh.control.backups.restore(backup)
+            try await fresh.control.restores.restore(backup)
         }
         #expect(error?.problem.contains("10.0.0.2 for balancer") == true)
         #expect(error?.remedy.hasSuffix("address release 10.0.0.0/24 --key script") == true)
         _ = try await fresh.control.claims.release(.init(subnet: "10.0.0.0/24", key: "script"))
-        _ = try await fresh.control.backups.restore(backup)
+        _ = try await fresh.control.restores.restore(backup)
         #expect(await fresh.claim("balancer") { $0.strategy = .heldOnly } == "10.0.0.2")
         #expect(await fresh.claim("script") == "10.0.0.3")
     }

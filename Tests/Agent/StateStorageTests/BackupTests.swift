@@ -1,3 +1,4 @@
+import ClusterState
 import Control
 import Foundation
 import OpenSSL
@@ -27,19 +28,19 @@ import Testing
     func whatWasWrittenIsRead(count: Int) throws {
         let content = RandomOctets.make(count)
         let key = try AgreementKey.generate()
-        #expect(try BackupFile.content(of: file(content)) == content)
+        #expect(try BackupFile.body(of: file(content)).content == content)
         let closed = try file(content, for: key)
-        #expect(try BackupFile.content(of: pem(key) + closed) == content)
-        #expect(throws: ControlError.self) { try BackupFile.content(of: closed) }
+        #expect(try BackupFile.body(of: pem(key) + closed).content == content)
+        #expect(throws: ControlError.self) { try BackupFile.body(of: closed) }
         let other = try AgreementKey.generate()
-        #expect(throws: ControlError.self) { try BackupFile.content(of: pem(other) + closed) }
+        #expect(throws: ControlError.self) { try BackupFile.body(of: pem(other) + closed) }
     }
 
     @Test func whatIsCutOrChangedIsRefused() throws {
         let octets = try file(Array(0..<200))
         for count in 0..<octets.count - 1 {
             #expect(throws: ControlError.self) {
-                try BackupFile.content(of: Array(octets[..<count]))
+                try BackupFile.body(of: Array(octets[..<count]))
             }
         }
     }
@@ -48,11 +49,24 @@ import Testing
         let text = try BackupFile.text(
             [1], lines: ["Made": "today on pve1 by pipam 0.3.1, entry 7 of the log"], reader: nil,
             holdsKeys: false)
-        let later = text.replacing("pipam backup 1\n", with: "pipam backup 2\n")
+        let later = text.replacing("pipam backup 1\n", with: "pipam backup 3\n")
         let error = #expect(throws: ControlError.self) {
-            try BackupFile.content(of: Array(later.utf8))
+            try BackupFile.body(of: Array(later.utf8))
         }
         #expect(error.map { "\($0)" }?.contains("install pipam 0.3.1 on all hosts") == true)
+    }
+
+    @Test(arguments: [nil, [], [1, 2, 3]] as [[UInt8]?])
+    func settingsStandBeforeTheState(settings: [UInt8]?) throws {
+        let octets = try BackupContent.encode(ReplicatedState(), secrets: [], settings: settings)
+        let text = try BackupFile.text(
+            octets, lines: [:], reader: nil, holdsKeys: false, hasSettings: settings != nil)
+        #expect(try BackupFile.content(of: Array(text.utf8)).settings == settings)
+        for count in 0..<octets.count {
+            #expect(throws: (any Error).self) {
+                try BackupContent(decoding: Array(octets[..<count]), hasSettings: settings != nil)
+            }
+        }
     }
 
     /// A backup that lacks a whole portion is refused, although the rest is as it was sealed.

@@ -68,6 +68,28 @@ import Testing
         #expect(reason.contains("not the pinned one"))
     }
 
+    @Test func aPinAndACAMustBothHold() async throws {
+        let server = try await Self.server()
+        let (ca, pin) = (try server.text("authority"), try server.text("fingerprint"))
+        func refusal(ca: String?, pin: String, needsBoth: Bool = true) async -> CertificateProblem?
+        {
+            let trust = HTTPTrust(
+                caFile: ca, includesSystemRoots: ca == nil, fingerprints: [pin],
+                needsBoth: needsBoth)
+            do { _ = try await Self.send(server, trust) } catch {
+                guard case HTTPError.untrusted(_, let reason, _) = error else { return .notTrusted }
+                return CertificateProblem(reason: reason)
+            }
+            return nil
+        }
+        let other = String(repeating: "AB", count: 32)
+        #expect(await refusal(ca: ca, pin: pin) == nil)
+        #expect(await refusal(ca: ca, pin: other) == .notPinned)
+        #expect(await refusal(ca: nil, pin: pin) == .onlyPinned)
+        // pipam itself follows the certificates of a host, beside its cluster's CA.
+        #expect(await refusal(ca: ca, pin: other, needsBoth: false) == nil)
+    }
+
     @Test func aNameThatIsNotInTheCertificateIsRefused() async throws {
         let server = try await Self.server()
         let trust = HTTPTrust(caFile: try server.text("authority"))

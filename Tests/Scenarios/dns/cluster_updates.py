@@ -10,12 +10,14 @@ root. Prints one JSON object; the status is 1 if a check fails, and the logs are
 
 import base64
 import concurrent.futures
+import contextlib
 import time
 import unittest.mock
 
 import dns.rcode
 import dns.rdata
 import dns.tsig
+import dns.xfr
 import update_lab
 from cluster_agents import Agent
 from rig.errors import Refused
@@ -348,6 +350,32 @@ def forgeries_never_reach_the_log(lab: Lab) -> None:
         assert secret not in text
 
 
+def keys_for_certificates_do_no_more(lab: Lab) -> None:
+    """They transfer no zone, and Traefik's writes only where a challenge can be."""
+    for client in ('certbot', 'proxmox', 'traefik'):
+        key = lab.key('acme', client)
+        with contextlib.suppress(dns.xfr.TransferError):
+            expect(key.at[1].transfer(), 'no transfer')
+        expect(key.at[1].add('_acme-challenge.app102', 'TXT', 'value'), 'NOERROR')
+        for name in (ZONE, '_dmarc', 'app102'):
+            expect(key.at[1].add(name, 'TXT', 'value'), 'REFUSED')
+        if client != 'traefik':
+            lab.first.ctl('key', 'remove', 'acme')
+    lab.notice('update_refused', '--add --zone')
+    aliases = {'_acme-challenge.shop': 'hop', 'hop': 'app102', 'plain': 'app103'}
+    for name, target in aliases.items():
+        lab.first.ctl('record', 'add', f'{name}.{ZONE}', 'CNAME', f'{target}.{ZONE}')
+    expect(key.at[0].add('app102', 'TXT', 'value'), 'NOERROR')
+    expect(key.at[0].add('app103', 'TXT', 'value'), 'REFUSED')
+    for name in aliases:
+        lab.first.ctl('record', 'remove', f'{name}.{ZONE}', 'CNAME')
+    expect(key.at[0].delete('app102', 'TXT'), 'NOERROR')
+    lab.first.ctl('key', 'set', 'acme', '--zone', f'acme.{ZONE}')
+    expect(key.at[0].add('acme', 'TXT', 'value'), 'NOERROR')
+    expect(key.at[0].add('below.acme', 'TXT', 'value'), 'REFUSED')
+    lab.first.ctl('key', 'remove', 'acme')
+
+
 CHECKS = [
     # It needs a moment without any key for Kea.
     imported_leases_go_to_a_key,
@@ -357,7 +385,7 @@ CHECKS = [
     a_secret_is_replaced,
     a_name_of_the_settings_is_refused, a_batch_is_written_and_transferred,
     a_long_text_is_read_back, names_in_data_may_have_capitals, proxmox_writes_only_challenges,
-    a_caa_value_may_be_empty, forgeries_never_reach_the_log]
+    keys_for_certificates_do_no_more, a_caa_value_may_be_empty, forgeries_never_reach_the_log]
 
 if __name__ == '__main__':
     update_lab.main(__doc__, CHECKS, start)

@@ -57,6 +57,7 @@ IN_DIALOG = """async (problem) => {
   const { ask } = await import('./dialog.js');
   const { problemNote } = await import('./parts/problems.js');
   ask(problem.title, problemNote(problem, false), []);
+  document.querySelectorAll('dialog details').forEach((one) => (one.open = true));
 }"""
 
 

@@ -67,7 +67,7 @@ import control_fixture
             ("/v1/signing/disable", #"{"zone": "example.com", "parent_removed": true}"#),
             ("/v1/signing/allow-unsigned", #"{"zone": "other.example"}"#),
             ("/v1/backup", nil), ("/v1/backup", #"{"recipient": "MCowBQYDK2VuAyEA"}"#),
-            ("/v1/restore?dry_run=true", "pipam backup 1\n"),
+            ("/v1/backup/saved", nil), ("/v1/restore?dry_run=true", "pipam backup 1\n"),
             ("/v1/guests/101/hide", #"{"comment": "a test"}"#), ("/v1/guests/101/unhide", nil),
             ("/v1/notify/test", nil), ("/v1/resolvers/dismiss", nil),
             ("/v1/resolvers/watch", #"{"address": "[fd00::53]:5353"}"#),
@@ -99,7 +99,7 @@ import control_fixture
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
         #expect(FakeService().router.routes.filter { $0.endpoint.kind == .read }.count == 33)
-        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 59)
+        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 60)
     }
 
     @Test func badRequestsAreRefused() async throws {

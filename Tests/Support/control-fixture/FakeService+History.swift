@@ -29,6 +29,10 @@ extension FakeService {
         "pipam backup 1\nProtection: none\n\nAA==\n"
     }
 
+    package func reportBackup() async -> BackupStatus {
+        BackupStatus(newestAt: time, isDaily: true)
+    }
+
     package func restore(_ request: RestoreRequest) async throws(ControlError) -> RestoreAnswer {
         RestoreAnswer(
             index: 42, isDryRun: request.dryRun, cluster: "00112233445566778899aabbccddeeff",

@@ -73,6 +73,7 @@ extension FakeService {
             Route(ProblemAPI.mute, mute),
             Route(ProblemAPI.unmute, mute),
             Route(BackupAPI.backup, backup, type: "text/plain"),
+            Route(BackupAPI.report, reportBackup),
             Route(BackupAPI.restore, restore),
             Route(SigningAPI.list, signing),
             Route(SigningAPI.enable, enableSigning),

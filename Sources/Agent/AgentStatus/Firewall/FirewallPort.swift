@@ -28,7 +28,7 @@ struct FirewallPort {
         let endpoints = { (texts: [String]?) in texts?.compactMap(Endpoint.init(listener:)) ?? [] }
         let dns = parts.nameserver?.endpoints ?? []
         let page = configuration.web.map {
-            Endpoint(address: $0.address ?? .v6(IPv6Address(high: 0, low: 0)), port: $0.port)
+            Endpoint(address: $0.listenAddress ?? .v6(IPv6Address(high: 0, low: 0)), port: $0.port)
         }
         let members =
             configuration.cluster.listen

@@ -8,6 +8,9 @@ extension ConfigurationDecoder {
     mutating func decodeNetBox(_ root: ConfigurationSection) -> Configuration.NetBox? {
         guard asksFor("netbox", root) else { return nil }
         let section = root.section("ipam").section("netbox")
+        if section.has("fields") {
+            configuration.sendsNotes = sortedTexts(section, "fields").contains(NetBoxFields.notes)
+        }
         let token = secret(.netBoxToken, in: section)
         guard let text = section.text("url") else {
             if !section.has("url") {
@@ -33,14 +36,14 @@ extension ConfigurationDecoder {
         var server = Configuration.NetBox(url: url.text, token: token)
         ConfigurationKey.netBox.read(section, into: &server)
         server.trust = serverTrust(section)
-        server.fields = fields(section, among: Configuration.NetBox.allFields)
+        server.fields = fields(section, among: NetBoxFields.all)
         server.defaults = defaults(section)
         server.claimNetworks = networks(section, "claim_networks") ?? []
         warnOfReaders(section, url.base)
         return server
     }
 
-    /// The fields that are written; `nil` for all. Unknown ones are reported.
+    /// The fields that are written; `nil` without the key. Unknown ones are reported.
     mutating func fields(_ section: ConfigurationSection, among known: [String]) -> [String]? {
         guard section.has("fields") else { return nil }
         let fields = sortedTexts(section, "fields")
@@ -63,7 +66,7 @@ extension ConfigurationDecoder {
                     section, "defaults",
                     "found \"\(text)\", wanted FIELD=VALUE, such as \"tenant=sales\"")
             }
-            guard !Configuration.NetBox.allFields.contains(parts[0]) else {
+            guard !NetBoxFields.all.contains(parts[0]) else {
                 return report(
                     section, "defaults",
                     "pipam writes \(parts[0]) itself; remove it from this list")

@@ -22,7 +22,6 @@ extension ConfigurationDecoder {
         proxmox.tokenSecret = found?.secret
         proxmox.tokenID = tokenID(section, besideSecret: found?.owner) ?? ""
         proxmox.fingerprint = fingerprint(section, shownBy: "pvenode cert info")
-        warnOfFingerprintBesideCA(own)
         proxmox.hostFingerprints = followed.map(\.octets)
         require(section, "url", "give the API's base URL, such as https://pve1:8006")
         if proxmox.tokenSecret == nil {
@@ -148,19 +147,9 @@ extension ConfigurationDecoder {
     mutating func serverTrust(_ section: ConfigurationSection) -> Configuration.ServerTrust {
         let pinned = fingerprint(
             section, shownBy: "openssl x509 -noout -fingerprint -sha256 -in CERTIFICATE")
-        warnOfFingerprintBesideCA(section)
         return Configuration.ServerTrust(
             caFile: section.text("ca_file").map(absolutePath), fingerprint: pinned,
             isInsecure: section.boolean("insecure") ?? false)
-    }
-
-    fileprivate static let fingerprintBesideCA =
-        "a certificate with another fingerprint is accepted too if ca_file has its CA; to accept "
-        + "only this one, remove ca_file"
-
-    private mutating func warnOfFingerprintBesideCA(_ section: ConfigurationSection) {
-        guard section.has("fingerprint"), section.has("ca_file") else { return }
-        warn(section, "fingerprint", Self.fingerprintBesideCA)
     }
 
     mutating func warnOfInsecure(_ section: ConfigurationSection, exposing secret: String) {
@@ -257,12 +246,5 @@ struct BaseURL {
         let mayHoldSecret = text.utf8.contains { "@?#".utf8.contains($0) }
         let found = mayHoldSecret ? "a URL with a user, query or fragment" : "\"\(text)\""
         return "found \(found), wanted a base URL such as \(example)"
-    }
-}
-
-extension ConfigurationFile.Loaded {
-    /// The warnings that a `fingerprint` stands beside a `ca_file`.
-    package var fingerprintsBesideCAs: [ConfigurationWarning] {
-        warnings.filter { $0.message == ConfigurationDecoder.fingerprintBesideCA }
     }
 }

@@ -29,7 +29,22 @@ extension ConfigurationDecoder {
         proxy.networks = networks(of: section.section("networks"))
         let isEnabled = section.boolean("enabled") ?? false
         proxy.files = files(section, areNeeded: isEnabled && needsTLS(proxy))
+        if isEnabled { closeTLSWithoutTrustedHosts(section, &proxy) }
         return isEnabled ? proxy : nil
+    }
+
+    /// Foreman's CA also signs every managed host, so a certificate alone proves nothing. This is
+    /// no error, since the agent's other parts have to run.
+    private mutating func closeTLSWithoutTrustedHosts(
+        _ section: ConfigurationSection, _ proxy: inout Configuration.SmartProxy
+    ) {
+        guard proxy.trustedHosts == nil, proxy.files != nil, proxy.listen != [] else { return }
+        proxy.listen = []
+        proxy.files = nil
+        warn(
+            section, "trusted_hosts",
+            "missing, so the Smart Proxy serves no HTTPS; give the name in Foreman's client "
+                + "certificate, such as [\"foreman.example.com\"]")
     }
 
     /// TLS is not needed if only `http_listen` is given.
@@ -116,5 +131,13 @@ extension ConfigurationDecoder {
             networks.append(network)
         }
         return networks.sorted { $0.prefix < $1.prefix }
+    }
+}
+
+extension ConfigurationFile.Loaded {
+    /// The warning that the Smart Proxy serves no HTTPS for lack of `trusted_hosts`.
+    package var smartProxyGap: ConfigurationWarning? {
+        guard configuration.cluster.role == .full else { return nil }
+        return warnings.first { $0.key?.lowercased() == "smart_proxy.trusted_hosts" }
     }
 }

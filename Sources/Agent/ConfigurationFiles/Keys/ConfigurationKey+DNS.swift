@@ -59,7 +59,7 @@ extension ConfigurationKey {
                 "Trusted CA certificates (PEM)."),
             Setting(
                 "dns.powerdns.fingerprint", .text, default: "(none)",
-                "Accept only the certificate with this SHA-256, and any that ca_file accepts."
+                "Accept only the certificate with this SHA-256. With ca_file, both must hold."
             ),
             Setting(
                 "dns.powerdns.insecure", .boolean, default: "false",

@@ -102,7 +102,7 @@ extension ConfigurationKey {
                 "Trusted CA certificates (PEM)."),
             Setting(
                 "proxmox.fingerprint", .text, default: "(none)",
-                "Accept only the certificate with this SHA-256, and any that ca_file accepts."
+                "Accept only the certificate with this SHA-256. With ca_file, both must hold."
             ),
             Setting(
                 "proxmox.insecure", \.isInsecure, .boolean,

@@ -14,9 +14,8 @@ extension ConfigurationKey {
                 "ipam.netbox.cluster", \.cluster, .text,
                 "The guests' cluster in NetBox; created if missing."),
             Setting(
-                "ipam.netbox.fields", .texts, default: "(all)",
-                "Fields to write: name, status, device, vcpus, memory, disk, tags, comments, "
-                    + "primary_ip, enabled, vlan, dns_name."),
+                "ipam.netbox.fields", .texts, default: "(all but comments)",
+                "Fields to write: \(NetBoxFields.all.joined(separator: ", "))."),
             Setting(
                 "ipam.netbox.defaults", .texts, default: "[]",
                 "Initial values for new objects, such as \"tenant=sales\"."),
@@ -25,7 +24,7 @@ extension ConfigurationKey {
                 "Trusted CA certificates (PEM)."),
             Setting(
                 "ipam.netbox.fingerprint", .text, default: "(none)",
-                "Accept only the certificate with this SHA-256, and any that ca_file accepts."
+                "Accept only the certificate with this SHA-256. With ca_file, both must hold."
             ),
             Setting(
                 "ipam.netbox.insecure", .boolean, default: "false",
@@ -75,7 +74,7 @@ extension ConfigurationKey {
                 "Trusted CA certificates (PEM)."),
             Setting(
                 "ipam.phpipam.fingerprint", .text, default: "(none)",
-                "Accept only the certificate with this SHA-256, and any that ca_file accepts."
+                "Accept only the certificate with this SHA-256. With ca_file, both must hold."
             ),
             Setting(
                 "ipam.phpipam.insecure", .boolean, default: "false",

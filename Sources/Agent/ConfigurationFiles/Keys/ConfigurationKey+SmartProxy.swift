@@ -18,7 +18,7 @@ extension ConfigurationKey {
                 "smart_proxy.ca_file", .text, default: "(none)",
                 "The CA of Foreman's client certificate (PEM)."),
             Setting(
-                "smart_proxy.trusted_hosts", .texts, default: "(any that ca_file signed)",
+                "smart_proxy.trusted_hosts", .texts, default: "(required for HTTPS)",
                 "Allowed names in client certificates; []: nobody."),
             Setting(
                 "smart_proxy.modules", .texts,

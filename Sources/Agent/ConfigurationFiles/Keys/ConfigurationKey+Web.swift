@@ -4,9 +4,10 @@ extension ConfigurationKey {
         [
             Setting(
                 "web.enabled", .boolean, default: "false",
-                "Serve the page and its API on this host."),
+                "Serve the page and its API. The shared file may set it for all hosts; a host's "
+                    + "own false wins."),
             Setting(
-                "web.listen", .text, default: "(all addresses, port 8053)",
+                "web.listen", .text, default: "(pveproxy's LISTEN_IP or all addresses, port 8053)",
                 "The HTTPS address, such as \"192.0.2.1:8053\"."),
             Setting(
                 "web.names", .texts, default: "[]",
@@ -16,7 +17,7 @@ extension ConfigurationKey {
                 "Use Proxmox's certificate, and follow its renewals."),
             Setting(
                 "web.proxmox_access_list", \.followsAccessList, .boolean,
-                default: "(true, unless set up before 0.5.0)",
+                default: "true",
                 "Bar the addresses that /etc/default/pveproxy bars."),
             Setting(
                 "web.proxmox_url", .text, default: "(proxmox.url, or this host's port 8006)",

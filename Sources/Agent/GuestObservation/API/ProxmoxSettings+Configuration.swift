@@ -41,7 +41,8 @@ extension ProxmoxSettings {
         if let fingerprint = proxmox.fingerprint {
             return HTTPTrust(
                 caFile: file, includesSystemRoots: false,
-                fingerprints: ([fingerprint] + proxmox.hostFingerprints).map(\.hexadecimal))
+                fingerprints: ([fingerprint] + proxmox.hostFingerprints).map(\.hexadecimal),
+                needsBoth: proxmox.isPinned && file != nil)
         }
         if let file { return HTTPTrust(caFile: file, includesSystemRoots: false) }
         let ca = FileCopies.readable(clusterCA)

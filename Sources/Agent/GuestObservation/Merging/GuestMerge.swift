@@ -17,7 +17,7 @@ package struct GuestMerge: Sendable {
     /// Whether addresses captured on guests' ports are used.
     private let keepsHeard: Bool
     private let asksGuests: Bool
-    /// Whether this host is configured to export guests' notes to NetBox; `nil` without NetBox.
+    /// Whether this host is configured to export guests' notes to NetBox; `nil` if it does not say.
     let showsNotes: Bool?
     private var gracePeriods: GracePeriods?
     private let notes = GuestNotesReader()
@@ -40,7 +40,7 @@ package struct GuestMerge: Sendable {
         keepsHeard = isOnce || configuration.listensToGuests == true
         asksGuests = configuration.asksGuests == true
         ownsAddressTags = configuration.writesAddressTags != nil
-        showsNotes = configuration.netBox.map { $0.fields?.contains("comments") ?? true }
+        showsNotes = configuration.sendsNotes
         gracePeriods = isOnce ? nil : GracePeriods()
     }
 

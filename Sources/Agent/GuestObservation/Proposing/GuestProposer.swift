@@ -179,7 +179,9 @@ package final class GuestProposer: Sendable {
             }
             if let otherSide { withhold(&reports, touching: otherSide, in: state) }
             // People keep passwords in the notes, which would be in every log and backup.
-            let needsNotes = showsNotes ?? (state.settings.ipamServers["netbox"] != nil)
+            let needsNotes =
+                showsNotes
+                ?? (!state.rules.withholdsNotes && state.settings.ipamServers["netbox"] != nil)
             return ProposedChanges(
                 needsNotes ? reports : reports.map(\.withoutNotes),
                 beside: otherSide?.spared(in: findings, state) ?? findings,

@@ -84,9 +84,6 @@ extension ClusterView: VersionedDocument {
 
     package var objection: String? { nodes.lazy.compactMap(\.objection).first }
 
-    /// Whether the cluster may predate 0.5.0, so that scripts may rely on the earlier defaults.
-    package var isUpgraded: Bool { firstLevel == nil }
-
     /// Reads `cluster.json` from the data directory; `nil` on a node that was never enrolled.
     package static func read(
         in data: GuardedDirectory

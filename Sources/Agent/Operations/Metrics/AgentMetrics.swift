@@ -18,6 +18,7 @@ package struct AgentMetrics: Sendable {
     let proxyLog: RequestLog
     let survey: ProblemSurvey
     let health: HealthOperations
+    let backups: BackupWatch?
 
     /// The present values of all metrics. No provider is asked for them.
     package func metrics() async -> [MetricFamily] {
@@ -30,7 +31,7 @@ package struct AgentMetrics: Sendable {
             + (counters.transports().map(Self.transportMetrics) ?? [])
             + (counters.dnstap().map(Self.dnstapMetrics) ?? []) + Self.certificateMetrics(parts)
             + signingMetrics(overview.signing) + comparisonMetrics()
-            + (await healthMetrics(overview))
+            + (await healthMetrics(overview)) + (await backupMetrics())
             + (parts.smartProxy == nil ? [] : await provisioningMetrics())
     }
 
@@ -56,6 +57,16 @@ package struct AgentMetrics: Sendable {
             .gauge(
                 "pipam_zone_held_sets", "Record sets that the brake holds back in our zones.",
                 by: "zone", view.braked.map { ($0.zone, $0.count) }),
+        ]
+    }
+
+    private func backupMetrics() async -> [MetricFamily] {
+        guard let status = await backups?.status else { return [] }
+        return [
+            .gauge(
+                "pipam_backup_last_success_timestamp_seconds",
+                "When this host made its newest backup of this cluster; 0 if never.",
+                status.newestAt ?? 0)
         ]
     }
 

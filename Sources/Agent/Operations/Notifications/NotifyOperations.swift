@@ -8,7 +8,7 @@ import HTTPClient
 struct NotifyOperations: Sendable {
     let host: String
     let files: SettingsProposer?
-    let webLinks: WebLinks?
+    let webLinks: WebLinks
 
     var routes: [Route] { [Route(NotifyAPI.test, test)] }
 
@@ -16,7 +16,7 @@ struct NotifyOperations: Sendable {
     func test() async throws(ControlError) -> TestMailAnswer {
         let lines =
             ["This is a test. pipam's problems reach you the same way.", ""]
-            + MailText.footer(host: host, page: webLinks?.page())
+            + MailText.footer(host: host, page: webLinks.page())
         do {
             try await LocalMail(host: host, subject: "pipam on \(host): Test", lines: lines).send()
         } catch {

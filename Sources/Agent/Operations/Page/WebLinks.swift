@@ -16,17 +16,19 @@ package final class WebLinks: Sendable {
     /// How many links are kept; one more evicts the oldest.
     private static let limit = 32
 
-    /// Returns the URL of this host's web page.
-    let page: @Sendable () -> String
+    /// Returns the URL of this host's web page; `nil` while it is off.
+    let page: @Sendable () -> String?
     private let links = Mutex<[Link]>([])
 
     /// Creates an empty set of login links.
     /// - Parameter page: the page's URL, with the slash at the end. The host's address may change.
-    package init(page: @escaping @Sendable () -> String) {
+    package init(page: @escaping @Sendable () -> String?) {
         self.page = page
     }
 
-    func make(for user: String) -> LinkAnswer {
+    /// Makes a link; `nil` while the page is off.
+    func make(for user: String) -> LinkAnswer? {
+        guard let page = page() else { return nil }
         let code = RandomOctets.text(24)
         let link = Link(
             digest: SHA256Digest.of(Array(code.utf8)), user: user,
@@ -34,7 +36,7 @@ package final class WebLinks: Sendable {
         links.withLock { $0 = $0.suffix(Self.limit - 1) + [link] }
         // In the fragment, which neither servers nor programs that preview links get to see.
         return LinkAnswer(
-            url: "\(page())#link=\(code)", expiresAt: WallClock.nowSeconds() + Self.lifeSeconds)
+            url: "\(page)#link=\(code)", expiresAt: WallClock.nowSeconds() + Self.lifeSeconds)
     }
 
     func redeem(_ code: String) -> String? {

@@ -16,20 +16,30 @@ extension ClusterCheck {
             member.addresses.compactMap { Endpoint($0, defaultPort: MemberAddress.usualPort) }
         }
         let mappings = (files?.loaded.configuration ?? cluster.configuration).mappings
+        var inUse = cluster.configuration
+        inUse.web = parts.current.page
         return FirewallCheck.problems(
-            node: cluster.nodeName, configuration: cluster.configuration, parts: parts.current,
+            node: cluster.nodeName, configuration: inUse, parts: parts.current,
             guests: mappings.flatMap(\.networks), peers: peers,
             watched: await store.read { $0.resolvers.all.map(\.endpoint.address) })
     }
 
-    /// Problems of the web page: it cannot be served, or it ignores pveproxy's access list.
+    /// Problems of the web page: it cannot be served, or an upgrade has closed it to some clients.
     var pageProblems: [Problem] {
-        guard let web = files?.loaded.configuration.web else { return [] }
+        guard let loaded = files?.loaded, let web = loaded.configuration.web else { return [] }
         let failures = [PageFailure.problem(web)].compactMap(\.self)
-        guard web.followsAccessList == nil, cluster?.start.view?.isUpgraded == true,
-            (try? PVEProxySettings.current())?.access.isRestrictive == true
-        else { return failures }
-        return failures + [.accessListIgnored(path: PVEProxySettings.path)]
+        // Only versions that narrow the page from the start turn it on in the shared file.
+        guard !loaded.isPageShared, let view = cluster?.start.view else { return failures }
+        let firstLevel = view.firstLevel ?? Level.v010
+        let listenIP =
+            web.address == nil && firstLevel < Level.v090 ? try? PVEProxySettings.listenIP() : nil
+        let followsList =
+            web.followsAccessList == nil && firstLevel < Level.v050
+            && (try? PVEProxySettings.current())?.access.isRestrictive == true
+        guard listenIP != nil || followsList else { return failures }
+        return failures + [
+            .pageNarrowed(path: loaded.path, listenIP: listenIP, followsList: followsList)
+        ]
     }
 
     /// The servers that listen at an address which the host no longer has. Unlike the name server,

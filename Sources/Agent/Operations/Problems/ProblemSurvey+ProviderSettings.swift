@@ -7,7 +7,7 @@ import Problems
 import StateStorage
 import Threads
 
-/// Finds hosts that would write to providers in another way than the leader.
+/// Finds hosts whose settings of providers differ from the leader's, or from a restored backup's.
 extension ProblemSurvey {
     /// How long all hosts may take to read a change of the shared settings file.
     private static let settingsLag = Duration.seconds(8)
@@ -22,6 +22,13 @@ extension ProblemSurvey {
             problems = await differingHosts()
         }
         parts.set(problems, of: .providerSettings)
+    }
+
+    /// Reports the providers of a restored backup that this host's settings lack.
+    func providersNotBack(_ view: StateView) -> [Problem] {
+        guard !view.awaited.isEmpty, !peers.isWitness, let files else { return [] }
+        return view.awaited.subtracting(files.settings.providerNames).sorted()
+            .map(Problem.providerNotBack)
     }
 
     private func differingHosts() async -> [Problem] {

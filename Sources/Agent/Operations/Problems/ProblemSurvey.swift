@@ -82,7 +82,7 @@ package struct ProblemSurvey: Sendable {
         await surveyGuests(at: view.index, thrift: thrift)
         parts.set(
             await clusterCheck.clusterProblems(facts, nowSeconds: now)
-                + view.problems(parts.current)
+                + view.problems(parts.current) + providersNotBack(view)
                 + zoneProblems(signing, nowSeconds: now) + hostProblems(nowSeconds: now),
             of: .state)
         let isListening = files.hearsDevices

@@ -19,6 +19,10 @@ extension ProviderOperations {
                 state.markingCluster, state.interimCluster
             )
         }
+        if request.forget, await store.read({ $0.awaitedProviders.contains(name) }) {
+            if !request.dryRun { try await store.propose([.forgetProvider(name)]) }
+            return Cleaning(request).answer(isPaused: await store.read(\.isPublishingPaused))
+        }
         guard let ledger, let cluster else {
             let all = reconcilers.current.map(\.name) + known
             throw .notFound(

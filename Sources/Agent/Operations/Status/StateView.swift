@@ -28,6 +28,8 @@ struct StateView: Sendable {
     let unlisted: Set<String>
     /// Providers that left the settings, with the zones where our records may still be.
     let abandoned: [String: [String]]
+    /// The providers of a restored backup that have not been connected again.
+    let awaited: Set<String>
     /// Our zones in which the brake holds changes, with the reason and number of record sets.
     let braked: [(zone: String, reason: String, count: Int)]
 
@@ -53,7 +55,10 @@ struct StateView: Sendable {
             guard let name = DomainName(zone) else { return false }
             return apexes.contains { $0.isAtOrBelow(name) || name.isAtOrBelow($0) }
         }
-        abandoned = state.abandonedProviders.mapValues { $0.zones.keys.sorted() }
+        let awaited = state.awaitedProviders
+        self.awaited = awaited
+        abandoned = state.abandonedProviders.filter { !awaited.contains($0.key) }
+            .mapValues { $0.zones.keys.sorted() }
         unblockedWrites = statuses.mapValues { provider in
             if let ledger = ledgers[provider.name] {
                 // Open entries are kept per object, but pending ones per guest.

@@ -14,6 +14,7 @@ package struct StatusOperations: Sendable {
     let peers: Peers
     let parts: PartStatus
     let survey: ProblemSurvey
+    let backups: BackupWatch?
 
     var routes: [Route] { [Route(StatusAPI.status, status)] }
 
@@ -37,6 +38,7 @@ package struct StatusOperations: Sendable {
             address in
             parts.resolvers.first { $0.address == address } ?? ResolverStatus(address: address)
         }
+        answer.backup = await backups?.status
         answer.resolvers = resolvers.isEmpty ? nil : resolvers
         if view.hasDomain, parts.nameserver != nil, await needsResolver {
             answer.needsResolver = true

@@ -13,7 +13,8 @@ extension Configuration.Web {
     /// since only then does their browser send its Proxmox login ticket here.
     var url: String {
         let name = names.first ?? Self.certifiedName
-        let host = name ?? ownAddress ?? allNames.first { IPAddress($0) != nil } ?? LocalHost.name()
+        let host =
+            name ?? onlyAddress ?? allNames.first { IPAddress($0) != nil } ?? LocalHost.name()
         return Self.origin(host, port: port) + "/"
     }
 
@@ -45,7 +46,7 @@ extension Configuration.Web {
     /// other certificates, and if the page is at another address than Proxmox's.
     func name(in certificate: Certificate) -> String? {
         let addresses = ((try? LocalHost.managementAddresses()) ?? []).map(\.description)
-        guard showsProxmoxCertificate, ownAddress.map(addresses.contains) ?? true,
+        guard showsProxmoxCertificate, onlyAddress.map(addresses.contains) ?? true,
             WebPreparation.certificateFiles(self)?.certificate.hasSuffix("/pve-ssl.pem") == false
         else { return nil }
         let own = LocalHost.name().lowercased() + "."
@@ -60,8 +61,9 @@ extension Configuration.Web {
             ?? usable.first { $0.hasPrefix(own) } ?? usable.first
     }
 
-    private var ownAddress: String? {
-        address.flatMap { $0.isWildcard ? nil : "\($0)" }
+    /// The one address at which the page is served; `nil` if there are several.
+    private var onlyAddress: String? {
+        listenAddress.flatMap { $0.isWildcard ? nil : "\($0)" }
     }
 
     /// Every name and address by which this host may be asked for.
@@ -83,8 +85,7 @@ extension Configuration.Web {
         // Browsers send Proxmox's ticket only to the address that they got it from.
         let proxy = [try? PVEProxySettings.current().listen].compactMap(\.self)
         let addresses = (((try? LocalHost.managementAddresses()) ?? []) + proxy).map(\.description)
-        return usable + [ownAddress].compactMap(\.self) + addresses + [
-            "localhost", "127.0.0.1", "::1",
-        ]
+        let own = address == nil ? [] : [onlyAddress].compactMap(\.self)
+        return usable + own + addresses + ["localhost", "127.0.0.1", "::1"]
     }
 }

@@ -79,7 +79,7 @@ package enum TrialVerb {
     {
         let backup = try await ControlClient(socketPath: socket).octets(
             of: BackupAPI.backup(.init()))
-        var state = try BackupContent(decoding: try BackupFile.content(of: backup)).state
+        var state = try BackupFile.content(of: backup).state
         let settings = state.rules.readable(ClusterSettings(configuration))
         _ = try state.apply(Command(.configure(settings), atSeconds: WallClock.nowSeconds()))
         guard state.fileSettings == settings else {

@@ -27,7 +27,7 @@ package enum WebPreparation {
         throws -> Bool
     {
         let loaded = try ConfigurationFile.load(
-            path: path, environment: environment, for: .enrolment)
+            path: path, environment: environment, for: .page)
         guard let web = loaded.configuration.web else {
             PageFailure.clear(in: folder)
             return false
@@ -39,6 +39,12 @@ package enum WebPreparation {
             throw error
         }
         return true
+    }
+
+    /// `pipam web prepare --dry-run`: whether this host is to serve the page.
+    package static func isEnabled(path: String?, environment: [String: String]) throws -> Bool {
+        try ConfigurationFile.load(path: path, environment: environment, for: .page)
+            .configuration.web != nil
     }
 
     /// `pipam web prepare --follow`: keeps the web server's files current until SIGTERM or SIGINT.
@@ -72,12 +78,13 @@ package enum WebPreparation {
         }
         let own = try GuardedDirectory.make(path: folder, manner: geteuid() == 0 ? manner : .init())
         var settings = WebSettings(
-            address: web.address?.description, port: web.port, agentSocket: web.socket)
+            address: try web.address?.description ?? PVEProxySettings.listenIP(), port: web.port,
+            agentSocket: web.socket)
         settings.proxmox = try proxmox(configuration.proxmox, in: open)
         settings.proxmox?.pageUrl = web.proxmoxURL
         if configuration.proxmox.urls.isEmpty { settings.proxmox?.ownHost = web.ownHost }
         settings.configuration = loaded.path
-        if web.followsAccessList ?? !isUpgraded(configuration) {
+        if web.followsAccessList ?? true {
             settings.clients = .init(try PVEProxySettings.current().access)
         }
         try open.replace(WebSettings.fileName, with: try JSONText.encode(settings), mode: 0o644)
@@ -97,12 +104,6 @@ package enum WebPreparation {
                 mode: 0o400)
         }
         PageFailure.clear(in: folder)
-    }
-
-    /// Whether the cluster may predate 0.5.0, and so keeps the earlier defaults.
-    private static func isUpgraded(_ configuration: Configuration) -> Bool {
-        let data = try? GuardedDirectory(path: configuration.dataDirectory)
-        return data.flatMap { try? ClusterView.read(in: $0) }?.isUpgraded ?? false
     }
 
     /// The files with the certificate that the page is to show; `nil` for one of the cluster's CA.
@@ -174,7 +175,9 @@ package enum WebPreparation {
         access.fingerprints =
             proxmox.fingerprint.map { [$0.hexadecimal] }
             ?? own.compactMap { try? Certificate.chain(in: $0).first?.fingerprint.description }
-        if let ca = read(proxmox.caFile ?? "\(root)/pve-root-ca.pem") {
+        access.needsBoth = proxmox.isPinned && proxmox.caFile != nil
+        let authority = proxmox.caFile ?? (proxmox.isPinned ? nil : "\(root)/pve-root-ca.pem")
+        if let ca = authority.flatMap(read) {
             try directory.replace(WebSettings.caName, with: ca, mode: 0o644)
             access.authorityFile = "\(directory.path)/\(WebSettings.caName)"
         }

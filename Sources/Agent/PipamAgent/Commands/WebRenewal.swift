@@ -23,7 +23,7 @@ struct WebRenewal: Service {
 
     /// `nil` if the page is off.
     init?(path: String?, environment: [String: String], folder: String) throws {
-        loaded = try ConfigurationFile.load(path: path, environment: environment, for: .enrolment)
+        loaded = try ConfigurationFile.load(path: path, environment: environment, for: .page)
         guard let web = loaded.configuration.web else { return nil }
         self.web = web
         self.folder = folder

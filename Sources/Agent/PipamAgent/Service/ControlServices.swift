@@ -7,6 +7,7 @@ import Inventory
 import Logging
 import Problems
 import ServiceLifecycle
+import Threads
 
 /// Runs a service that listens. If it cannot, the problem is reported and listening is tried again.
 /// The rest of the agent works without it.
@@ -45,16 +46,34 @@ extension Agent {
         var settings = ControlSettings()
         settings.socketPath = configuration.control.socket
         settings.group = configuration.control.group ?? ControlSettings.packageGroup
-        var services = [socketService(router, settings, of: .controlSocket)]
-        if let web = configuration.web {
-            settings.socketPath = web.socket
-            settings.isForWeb = true
-            let isPackaged = web.socket == Configuration.Web().socket
-            settings.group = isPackaged ? WebPreparation.user : nil
-            services.append(socketService(router, settings, of: .webSocket))
+        return [
+            socketService(router, settings, of: .controlSocket),
+            BackgroundService { await servePageSocket(router) },
+        ] + (configuration.metrics.map { [metricsService(subjects.metrics, at: $0)] } ?? [])
+    }
+
+    /// Keeps the socket for the page's server open whenever the page is on.
+    private func servePageSocket(_ router: Router) async {
+        while !Task.isCancelled {
+            let page = parts.current.page
+            await withTaskGroup(of: Void.self) { group in
+                if let page {
+                    var settings = ControlSettings()
+                    settings.socketPath = page.socket
+                    settings.isForWeb = true
+                    let isPackaged = page.socket == Configuration.Web().socket
+                    settings.group = isPackaged ? WebPreparation.user : nil
+                    let service = socketService(router, settings, of: .webSocket)
+                    // It reports its own failures, and tries again.
+                    group.addTask { try? await service.run() }
+                }
+                while parts.current.page == page, !Task.isCancelled {
+                    await pageSwitched.wait(until: .now + .seconds(86_400))
+                }
+                group.cancelAll()
+            }
+            parts.set([], of: .webSocket)
         }
-        return services
-            + (configuration.metrics.map { [metricsService(subjects.metrics, at: $0)] } ?? [])
     }
 
     private func socketService(

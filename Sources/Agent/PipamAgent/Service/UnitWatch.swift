@@ -22,18 +22,25 @@ struct UnitWatch {
         "pipam-backup.service": "the last backup was not made",
     ]
 
-    let servesPage: Bool
     /// Receives the problems found with systemd units, so that the agent's status shows them.
     let parts: PartStatus
+    /// Is told after each check whether the timer of the backups is enabled.
+    let backupTimer: @Sendable (_ isEnabled: Bool) async -> Void
 
     func run() async {
         guard FileContent.exists("/run/systemd/system"),
             let program = ChildProgram(named: "systemctl")
         else { return }
         var suspects: [String: Problem] = [:]
+        var isStarting = true
         while !Task.isCancelled {
-            await Task.pause(untilBeat: suspects.isEmpty ? Self.interval : Beat.interval)
+            let isEager = isStarting || !suspects.isEmpty
+            await Task.pause(untilBeat: isEager ? Beat.interval : Self.interval)
+            isStarting = false
             guard !Task.isCancelled, let units = await Self.units(program) else { continue }
+            if Self.managesAgent(units), units["pipam-backup.timer"]?["LoadState"] != "not-found" {
+                await backupTimer(Self.makesBackups(units))
+            }
             let found = problems(in: units, former: suspects)
             // What is down at one check alone may have been restarted just then.
             parts.set(found.filter { suspects[$0.key] != nil }.values.sorted(), of: .units)
@@ -43,10 +50,7 @@ struct UnitWatch {
 
     private func problems(in units: [String: Unit], former: [String: Problem]) -> [String: Problem]
     {
-        // Not if the agent was started by hand, nor while it starts or the host shuts down.
-        guard let agent = units["pipam.service"], agent["MainPID"] == "\(getpid())",
-            !Self.hasJob(agent)
-        else { return [:] }
+        guard Self.managesAgent(units) else { return [:] }
         var problems: [String: Problem] = [:]
         for (name, purpose) in Self.purposes {
             guard let unit = units[name], unit["LoadState"] != "not-found" else { continue }
@@ -65,12 +69,24 @@ struct UnitWatch {
         switch name {
         case "pipam-files.service": units["pve-cluster.service"]?["LoadState"] == "loaded"
         // The unit reads the configuration anew, and skips its start if the page is off by now.
-        case "pipam-web.service": servesPage && unit["Result"] != "exec-condition"
+        case "pipam-web.service": parts.current.page != nil && unit["Result"] != "exec-condition"
         case "pipam-web-renew.service": units["pipam-web.service"]?["ActiveState"] == "active"
-        case "pipam-backup.timer": unit["UnitFileState"] == "enabled"
-        case "pipam-enroll.service", "pipam-backup.service": unit["ActiveState"] == "failed"
+        case "pipam-backup.timer": Self.makesBackups(units)
+        case "pipam-backup.service": Self.makesBackups(units) && unit["ActiveState"] == "failed"
+        case "pipam-enroll.service": unit["ActiveState"] == "failed"
         default: true
         }
+    }
+
+    /// Not if the agent was started by hand, nor while it starts or the host shuts down.
+    private static func managesAgent(_ units: [String: Unit]) -> Bool {
+        units["pipam.service"].map { $0["MainPID"] == "\(getpid())" && !hasJob($0) } ?? false
+    }
+
+    /// Whether the operator has left the automatic backups on.
+    private static func makesBackups(_ units: [String: Unit]) -> Bool {
+        units["pipam-backup.timer"]?["UnitFileState"] == "enabled"
+            && units["pipam-backup.service"]?["LoadState"] != "masked"
     }
 
     /// Whether systemd is about to start or stop it.

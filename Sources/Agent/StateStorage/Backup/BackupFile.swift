@@ -1,3 +1,4 @@
+import ClusterState
 package import Control
 import FoundationEssentials
 package import OpenSSL
@@ -9,7 +10,6 @@ import TerminalText
 package enum BackupFile {
     /// The start of a backup's first line, which the format's version number follows.
     private static let name = "pipam backup "
-    private static let title = name + "1"
     private static let made = "Made"
     private static let program = " by pipam "
     private static let protection = "Protection"
@@ -22,6 +22,9 @@ package enum BackupFile {
     private static let headLimitOctets = 8_192
     private static let remedy = "give the whole file that pipamctl backup wrote"
 
+    /// The first line, which says whether the content begins with settings.
+    private static func title(hasSettings: Bool) -> String { name + (hasSettings ? "2\n" : "1\n") }
+
     /// Formats a backup's content as the text of its file.
     ///
     /// - Parameter lines: further lines for people, by name.
@@ -29,7 +32,8 @@ package enum BackupFile {
     ///   encryption.
     /// - Parameter holdsKeys: the backup contains private keys of zones.
     package static func text(
-        _ content: [UInt8], lines: KeyValuePairs<String, String>, reader: [UInt8]?, holdsKeys: Bool
+        _ content: [UInt8], lines: KeyValuePairs<String, String>, reader: [UInt8]?, holdsKeys: Bool,
+        hasSettings: Bool = false
     ) throws(OpenSSLError) -> String {
         let octets = try reader.map { key throws(OpenSSLError) in
             try BackupCipher.seal(content, for: key)
@@ -42,7 +46,7 @@ package enum BackupFile {
             "\(encrypted). Only the private half of this key opens it: \(BackupKey.text($0))"
         }
         let data = octets ?? content
-        var text = "\(title)\n"
+        var text = title(hasSettings: hasSettings)
         for (name, value) in lines { text += "\(name): \(value.printable)\n" }
         text += "\(protection): \(protectionText ?? openText)\n"
         text += "\(checksum): \(sum(data))\n\n"
@@ -52,7 +56,21 @@ package enum BackupFile {
     }
 
     /// Decodes a backup file. An encrypted one must be preceded by the private key in PEM form.
-    package static func content(of octets: [UInt8]) throws(ControlError) -> [UInt8] {
+    package static func content(of octets: [UInt8]) throws(ControlError) -> BackupContent {
+        let (content, hasSettings) = try body(of: octets)
+        do {
+            return try BackupContent(decoding: content, hasSettings: hasSettings)
+        } catch let error as ClusterStateError where error.isOfLaterVersion {
+            throw later(than: octets)
+        } catch {
+            throw .invalid("the backup cannot be read: \(error)", remedy: "use another backup")
+        }
+    }
+
+    /// The checked and decrypted content of a file, and whether it begins with settings.
+    package static func body(of octets: [UInt8]) throws(ControlError) -> (
+        content: [UInt8], hasSettings: Bool
+    ) {
         guard var text = String(validating: octets, as: UTF8.self)?[...] else { throw unreadable }
         var key: AgreementKey?
         if text.hasPrefix(keyStart) {
@@ -66,12 +84,10 @@ package enum BackupFile {
             }
             text = text[end.upperBound...].drop { $0 == "\n" }
         }
-        guard text.hasPrefix(title + "\n") || !text.hasPrefix(name) else {
-            throw later(than: octets)
-        }
-        guard text.hasPrefix(title + "\n"), let end = text.firstRange(of: "\n\n") else {
-            throw unreadable
-        }
+        let hasSettings = text.hasPrefix(title(hasSettings: true))
+        let isKnown = hasSettings || text.hasPrefix(title(hasSettings: false))
+        guard isKnown || !text.hasPrefix(name) else { throw later(than: octets) }
+        guard isKnown, let end = text.firstRange(of: "\n\n") else { throw unreadable }
         let head = text[..<end.lowerBound].split(separator: "\n")
         let data = Data(
             base64Encoded: String(text[end.upperBound...]), options: .ignoreUnknownCharacters)
@@ -79,7 +95,7 @@ package enum BackupFile {
             throw .invalid("the backup is damaged or cut off", remedy: "use another backup")
         }
         let isSealed = head.contains { $0.hasPrefix("\(protection): \(encrypted)") }
-        return isSealed ? try open(Array(data), with: key) : Array(data)
+        return (isSealed ? try open(Array(data), with: key) : Array(data), hasSettings)
     }
 
     private static func open(

@@ -9,9 +9,7 @@ extension NetBoxSettings {
         guard let server = configuration.netBox else { return nil }
         self.init(
             baseURL: server.url, token: server.token, cluster: cluster, clusterName: server.cluster)
-        if let fields = server.fields {
-            self.fields = Set(fields.compactMap(NetBoxField.Choice.init))
-        }
+        fields = Set((server.fields ?? NetBoxFields.usual).compactMap(NetBoxField.Choice.init))
         defaults = NetBoxDefaults(server.defaults)
         trust = HTTPTrust(server.trust)
         writeDeadline = server.timeout
@@ -29,6 +27,7 @@ extension HTTPTrust {
         self.init(
             caFile: trust.caFile.map { FileCopies.readable($0) },
             includesSystemRoots: trust.caFile == nil && trust.fingerprint == nil,
-            fingerprints: trust.fingerprint.map { [$0.hexadecimal] } ?? [])
+            fingerprints: trust.fingerprint.map { [$0.hexadecimal] } ?? [],
+            needsBoth: trust.caFile != nil && trust.fingerprint != nil)
     }
 }

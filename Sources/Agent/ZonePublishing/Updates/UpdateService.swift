@@ -99,7 +99,7 @@ package struct UpdateService: Service {
 
     // MARK: Keys
 
-    /// The update keys, the zones that each may write to, and the cluster's secrets.
+    /// The update keys, the zones that each may transfer, and the cluster's secrets.
     private struct View: Equatable, Sendable {
         let keys: [String: UpdateKey]
         let apexes: [String: Set<DomainName>]
@@ -109,7 +109,7 @@ package struct UpdateService: Service {
             let zones = state.zones
             keys = state.updateKeys
             secrets = state.secrets
-            apexes = keys.mapValues { $0.apexes(in: zones) }
+            apexes = keys.mapValues { $0.mayTransfer ? $0.apexes(in: zones) : [] }
         }
     }
 

@@ -59,7 +59,12 @@ extension ZoneUpdate {
 
     private func objection(in state: ReplicatedState) -> Refusal? {
         guard let key = state.updateKeys[keyName] else { return .unknownKey(name: keyName) }
-        return state.objection(to: self, with: key)
+        return objection(with: key, in: state)
+    }
+
+    /// Why the key may not send this update; `nil` if it may.
+    func objection(with key: UpdateKey, in state: ReplicatedState) -> Refusal? {
+        state.objection(to: self, with: key) ?? key.objection(toAdditionsOf: self, in: state.zones)
     }
 }
 

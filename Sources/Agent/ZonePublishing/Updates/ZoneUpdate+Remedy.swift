@@ -23,14 +23,14 @@ extension ZoneUpdate {
         }
         var renewed = key
         renewed.allowsHashLabels = !key.apexPrefixes.isEmpty
-        if renewed != key, state.objection(to: self, with: renewed) == nil {
+        if renewed != key, objection(with: renewed, in: state) == nil {
             let allow: Remedy =
                 "allow this with: `pipamctl key set \(key.name) --add --for \(key.client)`"
             return state.rules.grantsHashLabels
                 ? allow : allow.prefixed("upgrade every member, then ")
         }
         let wider = widening(key, in: state)
-        guard wider != key, state.objection(to: self, with: wider) == nil else {
+        guard wider != key, objection(with: wider, in: state) == nil else {
             return Remedy(
                 "correct the client", "no further zone, network or type would let this update pass")
         }
@@ -58,7 +58,9 @@ extension ZoneUpdate {
                 guard UpdateKey.possibleTypes.contains(type) else { return key }
                 wider.types.append(type)
             }
-            if wider.mayWrite(type, at: name, in: zone) { continue }
+            let isNeeded =
+                step.kind != .add || wider.mayAdd(step.key.type, at: name, in: state.zones)
+            if isNeeded, wider.mayWrite(type, at: name, in: zone) { continue }
             if let network = Self.network(of: name, in: state) {
                 wider.networks.append(network)
             } else {

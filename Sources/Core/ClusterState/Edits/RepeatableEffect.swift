@@ -25,7 +25,9 @@ enum RepeatableEffect: Equatable {
         case .allowReplacement(let name):
             self = .member(isReplaceable: state.replaceable.contains(name))
         case .forgetProvider(let name):
-            self = .provider(isRemembered: state.formerProviders[name] != nil)
+            self = .provider(
+                isRemembered: state.formerProviders[name] != nil
+                    || state.awaitedProviders.contains(name))
         default: return nil
         }
     }

@@ -30,3 +30,19 @@ extension ReplicatedState {
         backupStage?.parts.append(BackupPart(message))
     }
 }
+
+extension RemovedKeys {
+    init(_ messages: [MessageRemovedKey]) {
+        self.init()
+        for message in messages { record(message.name, atSeconds: message.seconds) }
+    }
+
+    var messages: [MessageRemovedKey] {
+        seconds.sorted { $0.key < $1.key }.map { name, seconds in
+            var message = MessageRemovedKey()
+            message.name = name
+            message.seconds = seconds
+            return message
+        }
+    }
+}

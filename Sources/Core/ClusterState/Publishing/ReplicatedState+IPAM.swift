@@ -65,6 +65,7 @@ extension ReplicatedState {
     /// Clears the guests that were written and have not changed again since the plan was made.
     mutating func apply(_ report: GuestWriteReport) {
         guard guestLedgers[report.server] != nil else { return }
+        awaitedProviders.remove(report.server)
         for id in report.done {
             guard let pending = guestLedgers[report.server]?.pending[id],
                 pending <= report.plannedAtIndex

@@ -191,6 +191,7 @@ extension ReplicatedState {
     /// Clears the record sets that were written and have not changed again since the plan was made.
     mutating func apply(_ report: WriteReport) {
         guard providers[report.provider] != nil else { return }
+        awaitedProviders.remove(report.provider)
         for key in report.done {
             guard let pending = providers[report.provider]?.pending[key],
                 pending <= report.plannedAtIndex

@@ -52,6 +52,7 @@ struct LaterEdits {
         let saved = Set(backup.zones.provisioned.keyed.all.map(\.records))
         let sets = present.zones.provisioned.keyed.all.filter { !saved.contains($0.records) }
         return keys.map { "key \($0.name)" }
+            + RemovedKeys.names(of: backup, in: present).map { "key \($0), which was removed" }
             + sets.map {
                 "record \($0.records.key.owner) \($0.records.key.type) of key \($0.keyName)"
             }

@@ -122,6 +122,7 @@ extension ReplicatedState {
         keepKeys(of: present)
         keepAllPointers()
         keepLedgers(of: present)
+        if rules.tracksRestores { awaitProviders(missingFrom: present) }
         _ = rederive()
         // What waiting settings would remove has to be found out anew.
         if let pending = present.pendingSettings {
@@ -291,6 +292,12 @@ extension ReplicatedState {
                 formerGuestLedgers[name]?.clearAll()
             }
         }
+    }
+
+    /// Notes the backup's providers that the running cluster is not connected to.
+    private mutating func awaitProviders(missingFrom present: ReplicatedState) {
+        let connected = present.settings.providerNames.subtracting(present.awaitedProviders)
+        awaitedProviders = awaitedProviders.union(settings.providerNames).subtracting(connected)
     }
 
     /// Marks all records and guests as pending after a restore, since providers may hold data from

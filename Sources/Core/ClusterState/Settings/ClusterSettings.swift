@@ -33,6 +33,9 @@ package struct ClusterSettings: Hashable, Sendable {
 
     package init() {}
 
+    /// The names of all providers and IPAM servers.
+    package var providerNames: Set<String> { Set(providers.keys).union(ipamServers.keys) }
+
     /// The complete settings of the zones.
     ///
     /// Throws if the reverse networks cannot be served as zones.

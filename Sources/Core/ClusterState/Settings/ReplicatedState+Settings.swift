@@ -18,6 +18,7 @@ extension ReplicatedState {
         if let base = terms.base, base != latest {
             return (.refused(.settingsConflict(version: latest)), [])
         }
+        awaitedProviders.subtract(file.providerNames)
         var new = file
         new.addedNetworks = latestSettings.addedNetworks
         // A run without an agent approves its file unseen, so the brake still applies.

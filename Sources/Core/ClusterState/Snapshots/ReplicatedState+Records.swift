@@ -48,6 +48,8 @@ extension ReplicatedState {
         message.isResolverStepDismissed = resolvers.isStepDismissed
         message.orphanedAliases = orphanedAliases.map(\.message)
         message.transferVerdicts = transferVerdicts.messages
+        message.removedKeys = removedKeys.messages
+        message.awaitedProviders = awaitedProviders.sorted()
         message.orderOffset = orderOffset
         message.beforeLeapSeconds = beforeLeapSeconds
         if let hostDomain { message.hostDomain = hostDomain.description }
@@ -137,6 +139,8 @@ extension ReplicatedState {
             orphanedAliases.append(try OrphanedAliases(orphans))
         }
         transferVerdicts = try TransferVerdicts(header.transferVerdicts)
+        removedKeys = RemovedKeys(header.removedKeys)
+        awaitedProviders = Set(header.awaitedProviders)
         orderOffset = header.orderOffset
         beforeLeapSeconds = header.beforeLeapSeconds
         if header.hasHostDomain {

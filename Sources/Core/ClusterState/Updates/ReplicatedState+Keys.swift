@@ -22,9 +22,8 @@ extension ReplicatedState {
             }
             setRights(key)
         case (.remove, .some):
-            updateKeys[name] = nil
-            keySuccessSeconds[name] = nil
-            removeSets(zones.provisioned.keyed.all.filter { $0.keyName == name })
+            removeKey(name)
+            if rules.tracksRestores { removedKeys.record(name, atSeconds: clockSeconds) }
         case (.reseal(_, let former, let sealed), let key?):
             if key.sealedSecret == former { updateKeys[name]?.sealedSecret = sealed }
         case (.replaceSecret(_, let sealed), .some):
@@ -50,6 +49,17 @@ extension ReplicatedState {
         removeSets(key.forbiddenSets(in: zones))
     }
 
+    /// Takes the keys out of a backup that the running cluster has removed since, with their sets.
+    package mutating func dropKeys(removedIn present: ReplicatedState) {
+        for name in RemovedKeys.names(of: self, in: present) { removeKey(name) }
+    }
+
+    private mutating func removeKey(_ name: String) {
+        updateKeys[name] = nil
+        keySuccessSeconds[name] = nil
+        removeSets(zones.provisioned.keyed.all.filter { $0.keyName == name })
+    }
+
     private mutating func removeSets(_ sets: [KeyedSet]) {
         recentUpdates = []
         for set in sets { zones.setKeyed(nil, at: set.records.key, of: set.keyName) }
@@ -60,6 +70,7 @@ extension ReplicatedState {
     mutating func keepKeys(of present: ReplicatedState) {
         recentUpdates = []
         updateKeys.merge(present.updateKeys) { $1 }
+        if markingCluster == present.markingCluster { removedKeys.merge(present.removedKeys) }
         for name in present.updateKeys.keys {
             keySuccessSeconds[name] = present.keySuccessSeconds[name]
         }

@@ -40,6 +40,10 @@ package struct UpdateKey: Hashable, Sendable {
     /// Whether its client writes nothing but ACME challenges, also at the targets of aliases.
     var isOfACMEClient: Bool { client == "certbot" || client == "traefik" }
 
+    /// Whether it may transfer the zones that it writes to. Getting a certificate needs no list of
+    /// all names.
+    package var mayTransfer: Bool { !isOfACMEClient && client != "proxmox" }
+
     /// The key without its secret.
     package var rights: UpdateKey {
         var key = self
@@ -56,7 +60,7 @@ package struct UpdateKey: Hashable, Sendable {
         }
     }
 
-    /// The zones that the key may write to, and so may transfer.
+    /// The zones that the key may write to.
     package func apexes(in zones: ZoneSet) -> Set<DomainName> {
         let inner = zones.zones.keys.filter {
             $0 != zones.catalog && subtrees.contains(where: $0.isAtOrBelow)

@@ -31,6 +31,6 @@ extension ProblemCode {
         .guestAgentNotRunning, .guestLocked, .guestNoAddress, .guestNoUsableName, .guestNameTaken,
         .guestAliasTaken, .guestNameWithheld, .versionsDiffer, .twoHosts, .apiCaution, .entrySplit,
         .recordOutsideZones, .recordTargetMissing, .networkSplit, .caEnding, .providerUnused,
-        .recordMalformed,
+        .recordMalformed, .providerNotBack,
     ]
 }

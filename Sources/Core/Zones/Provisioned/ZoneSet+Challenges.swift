@@ -7,6 +7,8 @@ package import Records
 extension ZoneSet {
     /// The largest size of a TXT set of several owners in a DNS response, in bytes.
     static let sharedLimitOctets = 32 << 10
+    /// The most CNAME records that are followed from the name of a challenge.
+    private static let chainLimit = 16
 
     /// Says which keys are those of ACME clients. Takes effect at `commit`.
     package mutating func setACMEKeys(_ names: Set<String>) {
@@ -34,6 +36,27 @@ extension ZoneSet {
             && (isChallenge(set) || own == nil && others.allSatisfy(isChallenge))
     }
 
+    /// Whether CNAME records lead to the name from that of a challenge, or from a wildcard, which
+    /// answers for challenges too.
+    package func isTargetOfChallenge(_ name: DomainName) -> Bool {
+        zones.values.contains { zone in
+            zone.sets.values.contains { alias in
+                let owner = alias.key.owner
+                return alias.key.type == .cname
+                    && (owner.isOfChallenge || owner.labels.first?.elementsEqual("*".utf8) == true)
+                    && targets(of: alias).contains(name)
+            }
+        }
+    }
+
+    /// The names along a chain of CNAME records, which may be a loop.
+    private func targets(of alias: RecordSet) -> some Sequence<DomainName> {
+        sequence(first: alias) { alias in
+            alias.aliasTarget.flatMap { set(RecordSetKey(owner: $0, type: .cname)) }
+        }
+        .prefix(Self.chainLimit).compactMap(\.aliasTarget)
+    }
+
     /// Whether the set is an ACME challenge, judging by its name or by the TSIG key that wrote it.
     private func isChallenge(_ set: KeyedSet) -> Bool {
         set.records.key.owner.isOfChallenge || acmeKeys.contains(set.keyName)
@@ -41,6 +64,8 @@ extension ZoneSet {
 }
 
 extension RecordSet {
+    fileprivate var aliasTarget: DomainName? { data.first.flatMap { DomainName(wire: $0) } }
+
     /// The set with another owner's TXT records, and the shorter TTL. Other types have one owner.
     func joined(to other: RecordSet?) -> RecordSet {
         guard let other, key.type == .txt else { return self }

@@ -115,7 +115,8 @@ extension Provider.Add {
             discussion: """
                 The secret is a write-enabled token. The command names any permission that its \
                 user lacks. It also creates pipam's two custom fields, for which it may ask for an \
-                administrator's token; that one is not stored.
+                administrator's token; that one is not stored. Guests' notes go to NetBox only if \
+                you say yes when it asks, or list comments in ipam.netbox.fields.
                 """)
 
         @Option(help: "NetBox's URL, such as \(ProviderKind.netBox.exampleAddress).")

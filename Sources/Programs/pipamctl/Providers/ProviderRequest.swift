@@ -1,4 +1,6 @@
 import Control
+import Inventory
+import TerminalText
 
 /// What `pipamctl provider add` was asked for. It asks for the rest, and turns all into settings.
 struct ProviderRequest {
@@ -65,7 +67,21 @@ struct ProviderRequest {
             let found = try secret(for: setting, mayKeep: former?.key == setting.key, session)
             try files.use(secret: found?.text, as: setting)
         }
+        if kind == .netBox, !present.hasProvider, session.isAsked, try sendsNotes(session) {
+            try files.set("fields", to: SettingsText.list(NetBoxFields.all))
+        }
         return files
+    }
+
+    private func sendsNotes(_ session: ProviderSession) throws -> Bool {
+        try StandardStreams.emit(
+            prose: """
+
+                The guests' notes can go to NetBox as comments. Everybody who reads NetBox or a
+                backup of pipam then sees them, with any passwords in them.
+
+                """)
+        return try session.questions.ask("Send the notes", "no", SetupQuestions.isYes)
     }
 
     private func set(

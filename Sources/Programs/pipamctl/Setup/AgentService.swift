@@ -40,7 +40,7 @@ struct AgentService {
 
     /// Makes the agent use the new settings, and starts it if it does not run. Settings of this
     /// host alone, such as addresses to listen at, need a restart.
-    func applySettings(isOwnFileChanged: Bool) throws(ControlError) {
+    func applySettings(isOwnFileChanged: Bool, restarts: Bool = false) throws(ControlError) {
         guard let manager else {
             // The agent notices changes of the shared file by itself.
             if isOwnFileChanged {
@@ -51,7 +51,7 @@ struct AgentService {
             }
             return
         }
-        let verb = isOwnFileChanged ? "restart" : "reload-or-restart"
+        let verb = isOwnFileChanged || restarts ? "restart" : "reload-or-restart"
         let result = try manager.run([verb, "pipam.service"], deadline: .seconds(180))
         guard result.status == 0 else {
             throw .unavailable(

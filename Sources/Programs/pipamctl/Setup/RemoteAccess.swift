@@ -106,7 +106,10 @@ extension SetupQuestions {
             prose: "\nRun this there, as root, to make a token that can only read:\n")
         for command in RemoteAccess.commands { try StandardStreams.emit(prose: "  \(command)\n") }
         try StandardStreams.emit(
-            prose: "Proxmox VE 8 has VM.Monitor in place of VM.GuestAgent.Audit.\n")
+            prose: """
+                On Proxmox VE 8, leave VM.GuestAgent.Audit out. VM.Monitor would read guest agents
+                there, but also lets the token run commands in VMs.\n
+                """)
         let question = "Paste what \"user token add\" printed; it is not shown"
         return try askSecret(question, RemoteAccess.token)
     }

@@ -1,4 +1,5 @@
 import Control
+import Inventory
 
 /// A configuration in TOML. Single values can be changed; everything else stays as it was written,
 /// comments and order included.
@@ -114,6 +115,13 @@ struct SettingsText {
         try scan()
     }
 
+    /// Adds all of another file, after the keys at the top of this one and before its tables.
+    mutating func insert(_ other: SettingsText) throws(ControlError) {
+        let offset = tables.first?.line.lowerBound ?? octets.count
+        octets.insert(contentsOf: Array("\n".utf8) + other.octets + "\n".utf8, at: offset)
+        try scan()
+    }
+
     /// Removes the empty line before a table that is gone, unless it still separates something.
     private mutating func closeGap(at offset: Int) {
         for end in ["\n", "\r\n"].map({ Array($0.utf8) }) {
@@ -126,7 +134,7 @@ struct SettingsText {
 
     /// The text with "(secret)" in place of every key, token and password, to be shown.
     var withoutSecrets: String {
-        let keys = ["api_key", "token", "token_uuid", "password", "secret"]
+        let keys = SecretComments.keys
         var shown = octets
         for value in values.reversed() {
             let written = String(decoding: octets[value.range], as: UTF8.self).lowercased()
@@ -135,16 +143,7 @@ struct SettingsText {
                 shown.replaceSubrange(value.range, with: "(secret)".utf8)
             }
         }
-        // People keep a former secret in a comment.
-        let lines = String(decoding: shown, as: UTF8.self)
-            .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-        return lines.map { line in
-            guard let mark = line.firstIndex(of: "#"), let sign = line[mark...].firstIndex(of: "="),
-                let key = line[mark..<sign].split(whereSeparator: { "#. \t".contains($0) }).last,
-                keys.contains(String(key))
-            else { return String(line) }
-            return line[...sign] + " (secret)"
-        }.joined(separator: "\n")
+        return SecretComments.hidden(in: String(decoding: shown, as: UTF8.self))
     }
 
     /// A text without control characters in TOML.

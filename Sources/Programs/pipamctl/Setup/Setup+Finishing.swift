@@ -44,7 +44,9 @@ extension Setup {
             throw .conflict(
                 "\(error)", remedy: "the files were not changed; correct that and run this again")
         }
-        try service.applySettings(isOwnFileChanged: plan.settings.own.isChanged)
+        // After a restart, the agent is sure to know of the page when setup asks about its port.
+        try service.applySettings(
+            isOwnFileChanged: plan.settings.own.isChanged, restarts: plan.settings.isPageChanged)
         if plan.settings.isPageChanged { try service.restartPage() }
     }
 

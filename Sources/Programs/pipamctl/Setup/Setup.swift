@@ -56,7 +56,8 @@ struct Setup: AsyncParsableCommand {
         inversion: .prefixedNo,
         help: """
             On Proxmox VE 8, read VMs' addresses from their guest agents. This needs VM.Monitor, \
-            with which the token can also run commands in VMs.
+            with which the token can also run commands in VMs. A new token gets it by default \
+            only if hosts do not listen to guests.
             """)
     var guestAgents: Bool?
 
@@ -68,7 +69,7 @@ struct Setup: AsyncParsableCommand {
             """)
     var listenToGuests: Bool?
 
-    @Flag(inversion: .prefixedNo, help: "Serve the web page on this host, at port 8053.")
+    @Flag(inversion: .prefixedNo, help: "Serve the web page at port 8053, on all Proxmox hosts.")
     var web: Bool?
 
     @Flag(inversion: .prefixedNo, help: "Use Proxmox's TLS certificate for the web page.")
@@ -311,11 +312,10 @@ struct Setup: AsyncParsableCommand {
         let listens = host.isProxmox ? try questions.listensToGuests(settings) : nil
         let more = host.isProxmox ? try questions.extendsListening(settings, listens: listens) : nil
         if let sends = try questions.sendsMail(settings) { try settings.sendMail(sends) }
-        let servesPage = try questions.servesPage(settings)
+        try questions.switchPage(in: &settings, on: host)
         if let listens { try settings.listenToGuests(listens) }
         if let more { try settings.extendListening(more) }
         if !isBrief(questions) { try settings.map(networks, to: domain, known: known) }
-        if let servesPage { try settings.servePage(servesPage) }
         if let shows = try questions.showsProxmoxCertificate(settings, host) {
             try settings.showProxmoxCertificate(shows)
         }

@@ -111,6 +111,12 @@ struct SetupHost {
             .flatMap { $0.dropFirst() }.map { $0.lowercased() }
     }
 
+    /// The address that Proxmox's page is bound to, if its file sets one plainly.
+    var listenIP: String? {
+        words(in: "/etc/default/pveproxy").last { $0[0].hasPrefix("LISTEN_IP=") }
+            .map { $0[0].trimmingPrefix("LISTEN_IP=").filter { !"\"'".contains($0) } }
+    }
+
     /// The gateways of Proxmox's SDN, at which its dnsmasq may need port 53.
     var sdnGateways: Set<IPAddress> {
         Set(

@@ -6,6 +6,7 @@ extension SetupQuestions {
         case askingGuests = 4
         case mail = 5
         case addressTags = 6
+        case page = 9
     }
 
     /// Whether every member accepts the setting. So it is if no agent answers.

@@ -136,9 +136,8 @@ struct SetupQuestions {
     func readsAgents(_ accounts: ProxmoxAccounts, listens: Bool) throws -> Bool {
         guard accounts.needsMonitor else { return true }
         if let answer = given.readsAgents { return answer }
-        guard asksAll || isAsked && accounts.readsAgents == nil else {
-            return accounts.readsAgents ?? true
-        }
+        let proposal = accounts.readsAgents ?? !listens
+        guard asksAll || isAsked && accounts.readsAgents == nil else { return proposal }
         let otherwise =
             listens
             ? """
@@ -157,7 +156,7 @@ struct SetupQuestions {
                 \(otherwise)
 
                 """)
-        return try ask("Read them", accounts.readsAgents ?? !listens ? "yes" : "no", Self.isYes)
+        return try ask("Read them", proposal ? "yes" : "no", Self.isYes)
     }
 
     /// Whether hosts listen on the ports of VMs; `nil` to keep the setting. Setup asks once. When
@@ -211,40 +210,6 @@ struct SetupQuestions {
                 """)
         let question = settings.hearsDevices == nil ? "Do both of them" : "Probe such VMs"
         return try ask(question, "yes", Self.isYes)
-    }
-
-    /// Whether this host serves the page; `nil` to leave it as it is. It is asked once.
-    func servesPage(_ settings: SetupSettings) throws -> Bool? {
-        guard given.servesPage == nil, settings.servesPage == nil, settings.canChangeOwn, asksAll
-        else {
-            return given.servesPage
-        }
-        try StandardStreams.emit(
-            prose: """
-
-                A page at port 8053 shows guests, networks and addresses after a login.
-                Terraform and Ansible can get addresses there.
-
-                """)
-        return try ask("Serve it", "yes", Self.isYes)
-    }
-
-    /// Whether the page shows Proxmox's certificate; `nil` to leave it as it is.
-    func showsProxmoxCertificate(_ settings: SetupSettings, _ host: SetupHost) throws -> Bool? {
-        guard given.showsProxmoxCertificate == nil, asksAll, host.isProxmox,
-            settings.servesPage == true, !settings.hasPageCertificate
-        else { return given.showsProxmoxCertificate }
-        try StandardStreams.emit(
-            prose: """
-
-                The page can show the certificate that Proxmox shows, which your browser \
-                knows already.
-                If you use Terraform or Ansible with pipam, they must then trust that \
-                certificate too.
-
-                """)
-        let present = settings.showsProxmoxCertificate ? "yes" : "no"
-        return try ask("Show Proxmox's certificate", present, Self.isYes)
     }
 
     /// The resolver to print a configuration for; `nil` for none.

@@ -217,17 +217,32 @@ struct SetupSettings {
         try shared?.text.set("enabled", in: ["address_tags"], to: "\(isWanted)")
     }
 
-    /// `web.enabled`: whether this host serves the web page; `nil` if unset.
-    var servesPage: Bool? { own.text.flag(["web", "enabled"]) }
+    private static let pageKey = ["web", "enabled"]
 
+    /// `web.enabled`: whether this host serves the web page; `nil` if unset. Its own `false` wins.
+    var servesPage: Bool? {
+        own.text.flag(Self.pageKey) == false ? false : flag("web", "enabled")
+    }
+
+    /// Turns the page on or off for this host alone.
     mutating func servePage(_ isWanted: Bool) throws(ControlError) {
         guard isWanted != servesPage else { return }
         try setForPage("enabled", to: isWanted)
     }
 
+    /// Turns the page on or off for all hosts, and drops this host's own choice.
+    mutating func sharePage(_ isWanted: Bool) throws(ControlError) {
+        isPageChanged = isWanted != (servesPage ?? false)
+        if isWanted != shared?.text.flag(Self.pageKey) {
+            try shared?.text.set("enabled", in: ["web"], to: "\(isWanted)")
+        }
+        guard own.text.has(Self.pageKey) else { return }
+        try own.text.remove(own.text.keys(below: ["web"]) == ["enabled"] ? ["web"] : Self.pageKey)
+    }
+
     /// The URL at which this host serves the page.
     func pageURL(on host: SetupHost) -> String {
-        let listen = own.text.texts(["web", "listen"])?.first ?? ""
+        let listen = own.text.texts(["web", "listen"])?.first ?? host.listenIP ?? ""
         let place =
             IPAddress(listen).map { Endpoint(address: $0, port: 8053) } ?? Endpoint(listen: listen)
         let address = ([place?.address].compactMap(\.self) + host.namedAddresses).first {

@@ -1,3 +1,17 @@
+/// When this host last made a backup.
+package struct BackupStatus: Codable, Hashable, Sendable {
+    /// When its newest backup of this cluster was made, in seconds since 1970; missing if there is
+    /// none.
+    package let newestAt: UInt64?
+    /// Whether the daily backups are on; missing if pipam runs without the package's timer.
+    package let isDaily: Bool?
+
+    package init(newestAt: UInt64?, isDaily: Bool?) {
+        self.newestAt = newestAt
+        self.isDaily = isDaily
+    }
+}
+
 /// The answer of `POST /v1/restore`: what was restored, or would be in a dry run.
 package struct RestoreAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
@@ -28,8 +42,14 @@ package struct RestoreAnswer: Codable, Hashable, Sendable {
     package var provisionedRecords: Int?
     /// The number of Foreman's reservations in the backup.
     package var reservations: Int?
-    /// The backup's settings in TOML; missing unless the file that counts has others.
+    /// What the backup holds, in the words of its file's head.
+    package var holds: String?
+    /// The backup's settings as a file, usually in TOML; missing unless this host has others.
     package var settingsFile: String?
+    /// How `settingsFile` is put in place; missing if that has to be done by hand.
+    package var settingsPlacement: SettingsPlacement?
+    /// The secrets of other servers that the backup's settings need, and that it does not hold.
+    package var secrets: [NeededSecret]?
     /// This cluster's edits that the backup lacks, and that stay as they are; the first 200.
     package var kept: [String]?
     /// The number of all such edits.
@@ -54,6 +74,57 @@ package struct RestoreAnswer: Codable, Hashable, Sendable {
         self.signedZones = signedZones
         self.settings = settings
         self.problems = problems
+    }
+}
+
+extension RestoreAnswer {
+    /// Where the settings of a backup go on this host, and what goes with them.
+    package struct SettingsPlacement: Codable, Hashable, Sendable {
+        /// The file that counts: the shared one, or without one the host's own.
+        package let path: String
+        /// The dotted keys that the settings replace in the host's own file; missing for a shared
+        /// file, which is replaced as a whole.
+        package let replacedKeys: [String]?
+        /// The CAs that providers' `ca_file` named.
+        package let authorities: [SavedAuthorities]
+
+        package init(path: String, replacedKeys: [String]?, authorities: [SavedAuthorities]) {
+            self.path = path
+            self.replacedKeys = replacedKeys
+            self.authorities = authorities
+        }
+    }
+
+    /// The content of a provider's `ca_file`.
+    package struct SavedAuthorities: Codable, Hashable, Sendable {
+        /// The provider's table in the settings, from the root.
+        package let table: [String]
+        /// The certificates, in PEM form.
+        package let pem: String
+
+        package init(table: [String], pem: String) {
+            self.table = table
+            self.pem = pem
+        }
+    }
+
+    /// A secret of another server.
+    package struct NeededSecret: Codable, Hashable, Sendable {
+        /// The table of the settings that has `key`, from the root.
+        package let table: [String]
+        /// The key of the secret itself; with `_file` appended, the key that names a file.
+        package let key: String
+        /// The name of its usual file.
+        package let fileName: String
+        /// Whether this host's agent has a secret for that key.
+        package let isPresent: Bool
+
+        package init(table: [String], key: String, fileName: String, isPresent: Bool) {
+            self.table = table
+            self.key = key
+            self.fileName = fileName
+            self.isPresent = isPresent
+        }
     }
 }
 

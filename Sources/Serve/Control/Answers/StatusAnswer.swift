@@ -36,6 +36,8 @@ package struct StatusAnswer: Codable, Hashable, Sendable {
     /// `true` while connecting a resolver is the next step: none is watched, no DNS provider or
     /// secondary is set up, and nobody has dismissed it. Otherwise missing.
     package var needsResolver: Bool?
+    /// This host's backups; missing on a witness, and before the host has a cluster.
+    package var backup: BackupStatus?
 
     package init(
         version: String, host: String, cluster: String? = nil, stateIndex: UInt64, time: UInt64,

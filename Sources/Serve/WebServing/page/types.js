@@ -23,6 +23,7 @@
  *   done: number, left: number, problem?: string, remedy?: string}} AppliedZone
  * @typedef {{zones: AppliedZone[], settings?: AppliedSettings}} ApplyAnswer
  * @typedef {{addresses: string[], answer: string, time: number}} AskedAddresses
+ * @typedef {{newest_at?: number, is_daily?: boolean}} BackupStatus
  * @typedef {{name: string, leads_to: string[], proposal: string}} CededName
  * @typedef {{name: string, is_healthy: boolean, message: string, remedy?: string,
  *   code?: string}} Check
@@ -186,7 +187,7 @@
  *   uptime_seconds: number, is_publishing_paused: boolean, sources: Source[],
  *   name_server?: NameServer, providers: Provider[], problems: ReportedProblem[],
  *   notices?: ReportedProblem[], guests?: GuestCount, muted?: ReportedProblem[], mutes?: number,
- *   resolvers?: ResolverStatus[], needs_resolver?: boolean}} StatusAnswer
+ *   resolvers?: ResolverStatus[], needs_resolver?: boolean, backup?: BackupStatus}} StatusAnswer
  * @typedef {{action: string, name: string, type: string, from: string[], to: string[]}} Step
  * @typedef {{steps: Step[]}} StepGroup
  * @typedef {{endpoint: string, transport: string}} TakenEndpoint

@@ -201,7 +201,7 @@ struct Home {
         try pass(seconds)
         world.note("the operator restores the backup")
         try await pipam.operate {
-            try await $0.backups.restore(.init(text: Array(backup.text.utf8)))
+            try await $0.restores.restore(.init(text: Array(backup.text.utf8)))
         }
         world.preferredSeconds = 0
         world.silentSeconds = world.silentSeconds.map { _ in 0 }

@@ -103,7 +103,7 @@ extension ProblemSamples {
         ]
         let problems: [Problem] = [
             .apiNotConfigured(path: "/etc/pipam/config.toml"), .apiNotReadYet, .noDomain,
-            .fingerprintNotRequired(path: "/etc/pipam/config.toml", keys: ["proxmox.fingerprint"]),
+            .smartProxyUntrusted(place: "/etc/pipam/config.toml:12"), .backupMissing,
             .netBoxUnused(
                 path: "/etc/pipam/config.toml",
                 warning: "/etc/pipam/config.toml:7: ipam: guests are not written to NetBox: "
@@ -162,7 +162,7 @@ extension ProblemSamples {
                 "10.77.0.254:53", "stays at the old serial 1799999000 of example.com.",
                 hasTimedOut: false),
             .pageUnusable(error: "there is no /etc/open/page.pem for the page; put it there"),
-            .accessListIgnored(path: "/etc/default/pveproxy"),
+            .pageNarrowed(path: "/etc/pipam/config.toml", listenIP: "10.66.0.1", followsList: true),
             .unitDown(
                 "pipam-enroll.timer", effect: "this host's member certificate is not renewed",
                 isMasked: true, isDisabled: false),

@@ -40,6 +40,7 @@ extension ProblemSamples {
             .providerDrift("powerdns", entries: ["web2.example.com. A"]),
             .providerZoneLeft("example.org.", at: "powerdns"),
             .providerAbandoned("powerdns", zones: ["example.com.", "example.net."]),
+            .providerNotBack("netbox"),
             .providerLacksPermission("netbox", ["dcim.view_device"]),
             .providerNameShared("powerdns", entries: ["mail.example.com. AAAA"]),
             .providersDiffer(on: "pve3", leader: "pve1", keys: ["dns.webhook.own.url"]),

@@ -6,7 +6,7 @@ import time
 import problem_services as services
 from problem_cases.guests import skip_boot
 from problem_hosts import ROOT, write
-from problem_lab import DOMAIN, NETWORK, SETUP, case, shown
+from problem_lab import DOMAIN, NETWORK, SETUP, case
 from rig.name_server import NameServer
 from rig.waiting import wait
 
@@ -83,11 +83,11 @@ def set_pveproxy(host, **values):
     host.run('systemctl restart pveproxy')
 
 
-def page(host, source, options=''):
+def page(host, source, options='', at=None):
     """The status and body of the page's answer about the session; status 000 without one."""
     # curl's statuses for a connection that is refused, or closed before an answer.
     answer = host.run(f'curl -sk --interface {source} -w "%{{http_code}}" {options} '
-                      f'https://{host.address}:8053/session', status=(0, 7, 35, 52, 55, 56))
+                      f'https://{at or host.address}:8053/session', status=(0, 7, 35, 52, 55, 56))
     return answer[-3:], answer[:-3]
 
 
@@ -103,7 +103,8 @@ def the_page_follows_the_settings_of_pveproxy(lab):
         assert moved == f'{status} https://pve1:8053/v1/?a', moved
 
     set_pveproxy(host, LISTEN_IP=OUTSIDE, ALLOW_FROM='10.77.0.0/24', DENY_FROM='all')
-    wait('the page is closed', lambda: page(host, OUTSIDE)[0] == '000')
+    wait('the page moves', lambda: page(host, host.address, at=OUTSIDE)[0] == '401')
+    assert page(host, host.address)[0] == page(host, OUTSIDE, at=OUTSIDE)[0] == '000'
     from_outside = NameServer(host.address, namespace=host.namespace, source=OUTSIDE)
     assert from_outside.resolve(f'web1.{DOMAIN}') == ['10.0.5.1']
     # The agent reads that file again, which breaks off a collection.
@@ -111,34 +112,57 @@ def the_page_follows_the_settings_of_pveproxy(lab):
     problem = lab.see('api_failing', words='/etc/default/pveproxy bars this host itself')
     problem.says(f'allow {OUTSIDE} there')
     login = '-H "Authorization: PVEAPIToken=$(cat /etc/pve/priv/pipam/proxmox-token)"'
-    assert '/etc/default/pveproxy' in page(host, host.address, login)[1]
+    assert '/etc/default/pveproxy' in page(host, host.address, login, OUTSIDE)[1]
 
     set_pveproxy(host, LISTEN_IP=OUTSIDE, ALLOW_FROM=f'10.77.0.0/24,{OUTSIDE}', DENY_FROM='all')
     problem.type('systemctl restart pveproxy', host)
     problem.ends()
-    wait('logins work', lambda: page(host, host.address, login)[0] == '200')
+    wait('logins work', lambda: page(host, host.address, login, OUTSIDE)[0] == '200')
     stop(renewal)
     set_pveproxy(host)
 
 
-@case('access_list_ignored', hosts=1)
-def an_upgraded_cluster_applies_the_access_list_when_told(lab):
+@case('page_narrowed', hosts=1)
+def an_upgrade_narrows_the_page_until_the_owner_decides(lab):
     host = lab.leader
     host.ip(f'address replace {OUTSIDE}/32 dev lo')
-    # The file as earlier versions wrote it.
+    # The files as earlier versions wrote them.
     host.run('sed -i /first_level/d /etc/pve/priv/pipam/cluster.json')
-    set_pveproxy(host, DENY_FROM=OUTSIDE)
+    lab.proxmox.configure({'web': None})
+    set_pveproxy(host, DENY_FROM=OUTSIDE, LISTEN_IP=host.address)
     lab.reconfigure({'web': {'enabled': True}})
     host.run('systemctl restart pipam-web')
-    problem = lab.see('access_list_ignored')
-    wait('the page is open', lambda: page(host, OUTSIDE)[0] == '401')
-    problem.type('pipamctl setup --proxmox-access-list', host)
-    problem.ends()
-    wait('the page is back', lambda: page(host, host.address)[0] == '401')
-    assert page(host, OUTSIDE)[0] == '000'
+    problem = lab.see('page_narrowed', words='web.proxmox_access_list')
+    problem.says('unless web.listen is set')
+    wait('the page is served', lambda: page(host, host.address)[0] == '401')
+    assert page(host, OUTSIDE)[0] == page(host, host.address, at=OUTSIDE)[0] == '000'
+    host.configure({'web': {'listen': '[::]:8053'}})
     host.run(f'{SETUP} --no-proxmox-access-list')
-    wait('the page is open again', lambda: page(host, OUTSIDE)[0] == '401')
-    assert not shown(host, 'access_list_ignored')
+    problem.type('systemctl restart pipam', host)
+    problem.ends()
+    wait('the page is open again', lambda: page(host, OUTSIDE, at=OUTSIDE)[0] == '401')
+    set_pveproxy(host)
+
+
+@case()
+def one_setup_turns_the_page_on_for_all_hosts(lab):
+    first, second, third = lab.hosts
+
+    def has_page(host):
+        is_prepared = host.shell('pipam web prepare --dry-run', status=(0, 2)).returncode == 0
+        link = host.shell('pipamctl web 2>&1 || true').stdout
+        return {is_prepared, '#link=' in link, host.path('/run/pipam-web/agent.sock').exists()}
+    lab.reconfigure({'web': {'enabled': False}}, [third])
+    first.run(f'{SETUP} --web')
+    for host, is_on in ((first, True), (second, True), (third, False)):
+        wait(f'{host} follows', lambda host=host, is_on=is_on: has_page(host) == {is_on})
+    second.run('systemctl start pipam-web')
+    wait('it is served', lambda: page(second, second.address)[0] == '401')
+    lab.await_health()
+    second.run(f'{SETUP} --no-web')
+    for host in lab.hosts:
+        wait(f'{host} has none', lambda host=host: has_page(host) == {False})
+    lab.await_health()
 
 
 @case('page_unusable', hosts=1)
@@ -173,6 +197,19 @@ def version_8_does_without_commands_in_guests(lab):
     problem = lab.see('guest_no_address', words='may not ask its guest agent')
     problem.type('pipamctl setup --guest-agents', lab.leader)
     problem.ends()
+
+
+@case(hosts=1, bare=True)
+def a_script_gets_the_proposed_token_on_version_8(lab):
+    def may_run_commands(options=''):
+        lab.leader.run(f'{SETUP} {options}')
+        return 'VM.Monitor' in json.loads(lab.proxmox.accounts.read_text())['roles']['Pipam']
+    lab.proxmox.accounts.write_text('{"version": 8}')
+    lab.proxmox.api.version = '8.4.1'
+    lab.start()
+    assert not may_run_commands()
+    assert may_run_commands('--guest-agents')
+    assert may_run_commands()
 
 
 def package_script(host, name, action):

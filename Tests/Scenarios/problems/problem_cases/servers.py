@@ -113,15 +113,24 @@ def a_netbox_without_a_token_is_taken_out(lab):
     problem.ends()
 
 
-@case('fingerprint_not_required')
-def a_fingerprint_beside_a_ca_is_taken_out(lab):
-    services.share_secret(lab, 'netbox-token', 'a' * 40)
-    netbox = {'url': 'https://127.0.0.1:9', 'ca_file': '/etc/ssl/certs/ca-certificates.crt'}
-    lab.proxmox.configure({'ipam': {'netbox': {**netbox, 'fingerprint': 'ab' * 32}}})
-    problem = lab.see('fingerprint_not_required', words='ipam.netbox.fingerprint')
-    lab.proxmox.configure({'ipam': None})
-    problem.type('systemctl reload pipam', lab.follower)
+@case('smart_proxy_down')
+def the_smart_proxy_is_told_whom_to_trust(lab):
+    def version(host):
+        return host.run(f'curl -sk https://{host.address}:8443/version', status=(0, 7))
+    for host in lab.both:
+        services.certify(host)
+        host.configure(services.SMART_PROXY)
+    lab.reconfigure({'smart_proxy': {'trusted_hosts': None}})
+    problem = lab.see('smart_proxy_down', words='lacks trusted_hosts')
+    problem.find(r'/etc/pipam/config\.toml:\d+')
+    for host in lab.both:
+        assert not version(host)
+        assert host.dns.resolve(f'web1.{DOMAIN}') == ['10.0.5.1']
+        host.configure(services.SMART_PROXY)
+        problem.type('systemctl restart pipam', host)
+        wait('it serves', lambda host=host: version(host))
     problem.ends()
+    lab.reconfigure({'smart_proxy': None})
 
 
 @case('shared_settings_unusable')

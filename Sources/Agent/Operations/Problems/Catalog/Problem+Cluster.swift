@@ -63,10 +63,27 @@ extension Problem {
             ])
     }
 
-    static func accessListIgnored(path: String) -> Problem {
-        Problem(
-            .accessListIgnored, .file(path),
-            "the page is open to the addresses that \(path) bars from Proxmox")
+    /// The page was open to all, and now follows pveproxy's settings.
+    ///
+    /// - Parameter path: this host's own configuration file.
+    static func pageNarrowed(path: String, listenIP: String?, followsList: Bool) -> Problem {
+        let effects = [
+            listenIP.map { "listens only at Proxmox's LISTEN_IP \($0), unless web.listen is set" },
+            followsList
+                ? "follows Proxmox's access list, unless web.proxmox_access_list is false" : nil,
+        ].compactMap(\.self)
+        let choices = [
+            listenIP.map { _ in "web.listen to that address, or to \"[::]:8053\" for all" },
+            followsList ? "web.proxmox_access_list to true, or to false for all clients" : nil,
+        ].compactMap(\.self)
+        return Problem(
+            .pageNarrowed, .file(path),
+            "since the upgrade, the page \(effects.joined(separator: ", and "))",
+            remedies: [
+                Remedy(
+                    "in \(path), set \(choices.joined(separator: ", and "))",
+                    "then run `systemctl restart pipam`")
+            ])
     }
 
     /// A server listens at an address that the host no longer has.

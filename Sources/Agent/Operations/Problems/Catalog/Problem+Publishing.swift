@@ -72,6 +72,16 @@ extension Problem {
             remedies: ["add it to \(key) again", .cleanFormerZone(at: provider)])
     }
 
+    static func providerNotBack(_ name: String) -> Problem {
+        Problem(
+            .providerNotBack, .provider(name),
+            "provider \(name) of the restored backup is not connected again, so it gets no changes",
+            remedies: [
+                "to use the backup's settings, run `pipamctl restore FILE --write-settings`",
+                "to do without it, run `pipamctl provider remove \(name) --keep-records`",
+            ])
+    }
+
     static func providerAbandoned(_ name: String, zones: [String]) -> Problem {
         let state: Phrase =
             "no longer configured, but pipam's records are still there: \(domains: zones)"

@@ -2,10 +2,12 @@
 
 import { get } from '../api.js';
 import {
+  ago,
   andMore,
   aside,
   copyable,
   element,
+  facts,
   link,
   nothing,
   section,
@@ -52,6 +54,20 @@ function zoneSection(zones) {
     'Zones',
     table(['Zone', 'Records|end whole'], rows),
     andMore(rest),
+  );
+}
+
+/**
+ * @param {import('../types.js').BackupStatus} backup
+ * @param {string} host
+ */
+function backupSection({ newest_at: newest, is_daily: isDaily }, host) {
+  return section(
+    'Backups',
+    facts([
+      [`Newest on ${host}`, newest ? ago(newest) : 'None yet'],
+      ['Daily', isDaily ? 'On' : 'Off'],
+    ]),
   );
 }
 
@@ -106,6 +122,7 @@ export async function clusterView({ session }) {
     providerRows.length > 0 &&
       section('Providers', table(['Provider', 'Server|minor', 'State'], providerRows)),
     resolverSection(status, session.may_change),
+    status.backup && backupSection(status.backup, status.host),
     mutedSection(status, mutes, session.may_change),
   ];
 }

@@ -19,7 +19,7 @@ extension Home {
         for number in books.rack?.placed[.backupNIC] ?? [] {
             try restored.place(.backupNIC, at: number)
         }
-        try await restored.operate { try await $0.backups.restore(.init(text: Array(text.utf8))) }
+        try await restored.operate { try await $0.restores.restore(.init(text: Array(text.utf8))) }
         let rows = try await pipam.rows(answers)
         for (name, copy) in [("snapshot", restarted), ("restore", restored)] {
             let others = try await copy.rows(copy.answers())

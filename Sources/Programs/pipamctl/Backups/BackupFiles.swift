@@ -1,26 +1,11 @@
 import Control
 import Glibc
-import GuardedFiles
 import TerminalText
 
-/// Reads, writes and removes files with backups, and reads keys for them.
+/// Reads and writes files with backups, and reads keys for them.
 enum BackupFiles {
-    private static let prefix = "pipam-"
-    private static let suffix = ".backup"
     /// What a file's name ends with while it is being written.
-    private static let unfinished = ".tmp"
-
-    /// A file name with the current time, such as "pipam-20261224T030000Z.backup". Such names sort
-    /// chronologically.
-    static func name() -> String {
-        prefix + Wording.time(UInt64(clamping: time(nil))).filter { !"-:".contains($0) } + suffix
-    }
-
-    static func isDirectory(_ path: String) -> Bool {
-        guard let stream = opendir(path) else { return false }
-        closedir(stream)
-        return true
-    }
+    static let unfinished = ".tmp"
 
     /// Writes a file that only its owner can read, and replaces one of the same name. After a
     /// crash, there is the old one or the new one.
@@ -56,41 +41,6 @@ enum BackupFiles {
         throw .tooLarge("\(path) is larger than any backup", remedy: "name the right file")
     }
 
-    /// The lines about the cluster, the content and the protection of a backup.
-    static func head(of octets: [UInt8]) -> [String] {
-        let lines = octets.prefix(4_096).split(
-            separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-        return lines.dropFirst().prefix { !$0.isEmpty }
-            .map { String(decoding: $0, as: UTF8.self) }
-            .filter { !$0.hasPrefix("Checksum") }
-    }
-
-    /// Removes all but the latest backups in a directory. Files with other names stay.
-    static func prune(_ directory: String, keeping count: Int) throws(ControlError) {
-        guard let all = FolderListing.names(in: directory) else {
-            throw failure("listing", directory)
-        }
-        let names = all.filter(isDated)
-        let whole = names.filter { $0.hasSuffix(suffix) }
-        guard let oldest = whole.suffix(count).first else { return }
-        // Incomplete files from a crash are removed too, together with backups of their age.
-        for name in names where name < oldest {
-            guard unlink("\(directory)/\(name)") == 0 else {
-                throw failure("removing", "\(directory)/\(name)")
-            }
-        }
-    }
-
-    /// Whether the whole name is one that `name()` makes, or that of its unfinished file. A backup
-    /// that somebody has renamed or compressed is theirs.
-    private static func isDated(_ name: String) -> Bool {
-        let form = Array((Self.name() + (name.hasSuffix(unfinished) ? unfinished : "")).utf8)
-        let octets = Array(name.utf8)
-        let isDigit = { (octet: UInt8) in (0x30...0x39).contains(octet) }
-        return octets.count == form.count
-            && zip(octets, form).allSatisfy { $0 == $1 || isDigit($0) && isDigit($1) }
-    }
-
     /// The text between the first and the last line of a key in PEM, without line ends.
     static func body(ofPEM path: String, _ label: String) throws(ControlError) -> String {
         let text = String(decoding: try read(path), as: UTF8.self)
@@ -105,7 +55,8 @@ enum BackupFiles {
         return lines[(start + 1)..<end].joined()
     }
 
-    private static func failure(_ step: String, _ path: String) -> ControlError {
+    /// The error for the system call that has just failed.
+    static func failure(_ step: String, _ path: String) -> ControlError {
         let code = errno
         let remedy =
             [ENOSPC, EDQUOT].contains(code)
