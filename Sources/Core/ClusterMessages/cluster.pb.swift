@@ -5174,6 +5174,12 @@ package nonisolated struct MessageGuest: @unchecked Sendable {
   /// Clears the value of `stoppedAtSeconds`. Subsequent reads from it will return its default value.
   package mutating func clearStoppedAtSeconds() {_uniqueStorage()._stoppedAtSeconds = nil}
 
+  /// From level 9 on.
+  package var isCommentWithheld: Bool {
+    get {_storage._isCommentWithheld}
+    set {_uniqueStorage()._isCommentWithheld = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum Kind: SwiftProtobuf.Enum, Swift.CaseIterable {
@@ -16258,7 +16264,7 @@ nonisolated extension MessageHost: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension MessageGuest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Guest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}kind\0\u{1}node\0\u{1}name\0\u{3}host_name\0\u{3}run_state\0\u{3}is_template\0\u{1}lock\0\u{3}virtual_cpus\0\u{3}memory_bytes\0\u{3}disk_bytes\0\u{1}pool\0\u{1}tags\0\u{1}comment\0\u{1}interfaces\0\u{3}has_been_observed\0\u{1}settings\0\u{3}settings_problem\0\u{3}is_settled\0\u{3}address_problem\0\u{3}is_booting\0\u{3}stopped_at_seconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}key\0\u{1}kind\0\u{1}node\0\u{1}name\0\u{3}host_name\0\u{3}run_state\0\u{3}is_template\0\u{1}lock\0\u{3}virtual_cpus\0\u{3}memory_bytes\0\u{3}disk_bytes\0\u{1}pool\0\u{1}tags\0\u{1}comment\0\u{1}interfaces\0\u{3}has_been_observed\0\u{1}settings\0\u{3}settings_problem\0\u{3}is_settled\0\u{3}address_problem\0\u{3}is_booting\0\u{3}stopped_at_seconds\0\u{3}is_comment_withheld\0")
 
   fileprivate class _StorageClass {
     var _key: MessageGuestKey? = nil
@@ -16283,6 +16289,7 @@ nonisolated extension MessageGuest: SwiftProtobuf.Message, SwiftProtobuf._Messag
     var _addressProblem: String? = nil
     var _isBooting: Bool = false
     var _stoppedAtSeconds: UInt64? = nil
+    var _isCommentWithheld: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -16315,6 +16322,7 @@ nonisolated extension MessageGuest: SwiftProtobuf.Message, SwiftProtobuf._Messag
       _addressProblem = source._addressProblem
       _isBooting = source._isBooting
       _stoppedAtSeconds = source._stoppedAtSeconds
+      _isCommentWithheld = source._isCommentWithheld
     }
   }
 
@@ -16355,6 +16363,7 @@ nonisolated extension MessageGuest: SwiftProtobuf.Message, SwiftProtobuf._Messag
         case 20: try { try decoder.decodeSingularStringField(value: &_storage._addressProblem) }()
         case 21: try { try decoder.decodeSingularBoolField(value: &_storage._isBooting) }()
         case 22: try { try decoder.decodeSingularUInt64Field(value: &_storage._stoppedAtSeconds) }()
+        case 23: try { try decoder.decodeSingularBoolField(value: &_storage._isCommentWithheld) }()
         default: break
         }
       }
@@ -16433,6 +16442,9 @@ nonisolated extension MessageGuest: SwiftProtobuf.Message, SwiftProtobuf._Messag
       try { if let v = _storage._stoppedAtSeconds {
         try visitor.visitSingularUInt64Field(value: v, fieldNumber: 22)
       } }()
+      if _storage._isCommentWithheld != false {
+        try visitor.visitSingularBoolField(value: _storage._isCommentWithheld, fieldNumber: 23)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -16464,6 +16476,7 @@ nonisolated extension MessageGuest: SwiftProtobuf.Message, SwiftProtobuf._Messag
         if _storage._addressProblem != rhs_storage._addressProblem {return false}
         if _storage._isBooting != rhs_storage._isBooting {return false}
         if _storage._stoppedAtSeconds != rhs_storage._stoppedAtSeconds {return false}
+        if _storage._isCommentWithheld != rhs_storage._isCommentWithheld {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -9,10 +9,17 @@ package enum SecretComments {
             guard let mark = line.firstIndex(of: "#") else { return String(line) }
             let sign = line[mark...].indices.first { index in
                 guard "=:".contains(line[index]) else { return false }
-                let key = line[mark..<index].split { "#.{, \t".contains($0) }.last
-                return key.map { keys.contains($0.lowercased()) } ?? false
+                return isOfSecret(line[mark..<index])
             }
             return sign.map { line[...$0] + " (secret)" } ?? String(line)
         }.joined(separator: "\n")
+    }
+
+    /// Whether the text ends with a secret's name, such as `old_api_key` or "API key".
+    private static func isOfSecret(_ text: Substring) -> Bool {
+        let name = text.split { "#.{,\"' \t".contains($0) }.last ?? ""
+        let words = name.lowercased().split { "_-".contains($0) }
+        return !["file", "id"].contains(words.last)
+            && words.contains { ["key", "token", "password", "secret"].contains($0) }
     }
 }

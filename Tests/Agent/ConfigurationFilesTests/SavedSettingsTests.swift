@@ -97,4 +97,11 @@ import Testing
         let error = #expect(throws: ConfigurationError.self) { try load(own: "", shared: shared) }
         #expect("\(try #require(error))".hasSuffix("except web.enabled"))
     }
+
+    @Test(arguments: [#""api_key" ="#, "old_api_key =", "api_key_old =", "API key:"])
+    func aFormerSecretInACommentIsHidden(name: String) throws {
+        let kept = "# token_id = 'a'\n# api_key_file = '/b'\n# Note: c\n"
+        let saved = SavedSettings(try load(own: "", shared: "\(kept)# \(name) 'former'\n"))
+        #expect(saved.text.hasPrefix("\(kept)# \(name) (secret)\n"))
+    }
 }

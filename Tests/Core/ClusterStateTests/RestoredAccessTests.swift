@@ -12,6 +12,8 @@ import Zones
             settings.providers = ["powerdns": ProviderSettings()]
             settings.ipamServers = ["netbox": ProviderSettings()]
         }
+        let member = ClusterUnderTest.member(1, "pve1")
+        lab.state.members[member.node] = member
         try addKey(to: &lab)
         let zone = try StateUnderTest.name("example.com")
         let step = ZoneUpdate.Step(
@@ -73,6 +75,15 @@ import Zones
         }
     }
 
+    @Test func aKeyComesBackToAnEmptyClusterWithTheSameID() throws {
+        let backup = try cluster(level: Level.v080).state
+        var lab = try StateUnderTest()
+        while lab.state.index <= backup.index { try lab.apply(.advance) }
+        try #require(lab.state.cluster == backup.cluster)
+        try restore(backup, into: &lab)
+        #expect(try lab.lookUp("tv.example.com") == ["10.9.9.9"])
+    }
+
     @Test func aKeyComesBackToAHostThatWasRolledBack() throws {
         var lab = try cluster()
         try lab.apply(.keyed(.remove("router")))
@@ -81,6 +92,17 @@ import Zones
         for _ in 0..<5 { try earlier.apply(.advance) }
         try restore(lab.state, into: &earlier)
         #expect(earlier.state.updateKeys.keys.sorted() == ["router"])
+    }
+
+    @Test(arguments: [Level.v080, Level.v090])
+    func notesLeaveABackupOnceNetBoxKeepsItsComments(level: UInt32) throws {
+        var lab = try cluster(level: level)
+        try lab.apply(.reportGuests([try lab.report(101) { $0.comment = "hunter2" }]))
+        lab.state.withholdNotes()
+        try lab.restart()
+        let guest = try #require(lab.state.guests.values.first?.guest)
+        #expect(guest.isCommentWithheld == (level == Level.v090))
+        #expect(guest.comment == (level == Level.v090 ? "" : "hunter2"))
     }
 
     @Test func providersAreAwaitedUntilTheyAreConfiguredOrForgotten() throws {

@@ -99,6 +99,8 @@ import Testing
         try await rig.call(.patch, .machine, vm, #"{"comments":"\#(saved)"}"#)
         #expect(try await rig.isInStep())
         #expect(try await rig.plan().notes.isEmpty)
+        rig.change(101) { guest, _ in guest.comment = nil }
+        #expect(try await rig.isInStep(), "withheld notes empty no comments")
         rig.change(101) { guest, _ in guest.comment = "one\ntwo" }
         try await rig.run()
         #expect(try await rig.call(.get, .machine, vm)["comments"] == "one\ntwo")

@@ -353,14 +353,14 @@ def forgeries_never_reach_the_log(lab: Lab) -> None:
 def keys_for_certificates_do_no_more(lab: Lab) -> None:
     """They transfer no zone, and Traefik's writes only where a challenge can be."""
     for client in ('certbot', 'proxmox', 'traefik'):
-        key = lab.key('acme', client)
+        key = lab.key('issuer', client)
         with contextlib.suppress(dns.xfr.TransferError):
             expect(key.at[1].transfer(), 'no transfer')
         expect(key.at[1].add('_acme-challenge.app102', 'TXT', 'value'), 'NOERROR')
         for name in (ZONE, '_dmarc', 'app102'):
             expect(key.at[1].add(name, 'TXT', 'value'), 'REFUSED')
         if client != 'traefik':
-            lab.first.ctl('key', 'remove', 'acme')
+            lab.first.ctl('key', 'remove', 'issuer')
     lab.notice('update_refused', '--add --zone')
     aliases = {'_acme-challenge.shop': 'hop', 'hop': 'app102', 'plain': 'app103'}
     for name, target in aliases.items():
@@ -370,7 +370,7 @@ def keys_for_certificates_do_no_more(lab: Lab) -> None:
     for name in aliases:
         lab.first.ctl('record', 'remove', f'{name}.{ZONE}', 'CNAME')
     expect(key.at[0].delete('app102', 'TXT'), 'NOERROR')
-    lab.first.ctl('key', 'set', 'acme', '--zone', f'acme.{ZONE}')
+    lab.first.ctl('key', 'set', 'issuer', '--zone', f'acme.{ZONE}')
     expect(key.at[0].add('acme', 'TXT', 'value'), 'NOERROR')
     expect(key.at[0].add('below.acme', 'TXT', 'value'), 'REFUSED')
     lab.first.ctl('key', 'remove', 'acme')

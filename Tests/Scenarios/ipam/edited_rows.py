@@ -24,6 +24,8 @@ from rig.waiting import check, wait
 
 SETTINGS = """\
 auto_approve = true
+fields = ["name", "status", "device", "vcpus", "memory", "disk", "tags", "comments", "primary_ip",
+    "enabled", "vlan", "dns_name"]
 claim_networks = ["10.0.5.0/24"]
 {phpipam}claim_networks = ["10.0.6.0/24"]
 [network.netbox]

@@ -201,7 +201,7 @@ class Checks:
         listening = '[listening]\nenabled = true\nask = true\ndevices = true'
         assert listening in pathlib.Path('/etc/pve/pipam/cluster.toml').read_text()
         assert '[notify]\nenabled = true' in pathlib.Path('/etc/pve/pipam/cluster.toml').read_text()
-        assert '[web]\nenabled = true' in pathlib.Path('/etc/pipam/config.toml').read_text()
+        assert '[web]\nenabled = true' in pathlib.Path('/etc/pve/pipam/cluster.toml').read_text()
 
     def nobody_sees_the_secret(self):
         secret, = self.secrets().values()

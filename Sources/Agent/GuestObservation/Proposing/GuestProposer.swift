@@ -178,12 +178,14 @@ package final class GuestProposer: Sendable {
                 )
             }
             if let otherSide { withhold(&reports, touching: otherSide, in: state) }
-            // People keep passwords in the notes, which would be in every log and backup.
             let needsNotes =
                 showsNotes
                 ?? (!state.rules.withholdsNotes && state.settings.ipamServers["netbox"] != nil)
+            for index in reports.indices where !needsNotes {
+                reports[index].guest.withholdComment(by: state.rules)
+            }
             return ProposedChanges(
-                needsNotes ? reports : reports.map(\.withoutNotes),
+                reports,
                 beside: otherSide?.spared(in: findings, state) ?? findings,
                 assignment: assignment,
                 routingDomains: values.withLock { $0.merge.routingDomains }, state: state)
@@ -217,13 +219,5 @@ package final class GuestProposer: Sendable {
             let own = values.merge.abandon(held)
             values.pending.formUnion(own)
         }
-    }
-}
-
-extension GuestReport {
-    fileprivate var withoutNotes: GuestReport {
-        var report = self
-        report.guest.comment = ""
-        return report
     }
 }

@@ -4,6 +4,7 @@ import ConfigurationFiles
 import Control
 import ControlServing
 import Inventory
+import NodeEnrolment
 import StateStorage
 import TerminalText
 import ZonePublishing
@@ -24,7 +25,8 @@ struct BackupOperations: Sendable {
     func backup(_ request: BackupRequest) async throws(ControlError) -> String {
         let isCurrent = (try? await store.catchUp()) != nil
         let reader = try request.recipient.map(Self.publicKey)
-        let state = await store.state
+        var state = await store.state
+        if files?.loaded.configuration.sendsNotes != true { state.withholdNotes() }
         guard state.cluster != nil else {
             throw .unavailable(
                 "this host has no cluster state to back up yet",
@@ -117,6 +119,7 @@ struct BackupOperations: Sendable {
                 + "\(Wording.count(minutes, "minute")) old"
         return [
             "Cluster": "\(state.cluster.map(\.description) ?? "")",
+            "Member": peers.cluster.map { "\($0.identity.node)" } ?? "",
             "Members": state.memberList.map(\.name).joined(separator: ", "),
             "Made": "\(Wording.time(now)) on \(peers.nodeName)"
                 + " by pipam \(PipamVersion.text), up to change \(state.index)\(age)",

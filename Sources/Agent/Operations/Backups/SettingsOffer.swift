@@ -77,7 +77,8 @@ struct SettingsOffer {
             about: "secrets",
             message: "a backup holds no secret of another server, and its settings need "
                 + names.joined(separator: ", "),
-            remedy: "type each when restore asks on a terminal, or give it to pipamctl provider add"
-        )
+            remedy: "type each when restore asks on a terminal; in a script, first put them into "
+                + "these files of /etc/pve/priv/pipam, or outside Proxmox of /etc/pipam: "
+                + missing.map(\.fileName).joined(separator: ", "))
     }
 }

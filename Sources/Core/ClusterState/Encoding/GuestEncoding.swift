@@ -31,6 +31,7 @@ extension Guest {
         pool = message.hasPool ? message.pool : nil
         tags = message.tags
         comment = message.comment
+        isCommentWithheld = message.isCommentWithheld
         hasBeenObserved = message.hasBeenObserved_p
         settings = try GuestSettings(message.settings)
         settingsProblem = message.hasSettingsProblem ? message.settingsProblem : nil
@@ -59,6 +60,7 @@ extension Guest {
         if let pool { message.pool = pool }
         message.tags = tags
         message.comment = comment
+        message.isCommentWithheld = isCommentWithheld
         message.interfaces = interfaces.map(\.message)
         message.hasBeenObserved_p = hasBeenObserved
         message.settings = settings.message

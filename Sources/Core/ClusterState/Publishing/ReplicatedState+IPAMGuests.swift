@@ -43,7 +43,7 @@ extension ReplicatedState {
         shown.isDestroyed = entry.goneAtSeconds != nil
         shown.missingAddresses = Set(entry.past.missing.keys.map(\.address))
         shown.endedAddresses = guest.endedAddresses
-        shown.comment = guest.comment
+        shown.comment = guest.isCommentWithheld ? nil : guest.comment
         let names = names(of: publication, id)
         let verdicts = Dictionary(
             grouping: entry.verdicts(under: settings.naming, rules).filter(\.isShown),

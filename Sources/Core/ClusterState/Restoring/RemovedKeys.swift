@@ -27,10 +27,13 @@ struct RemovedKeys: Sendable {
     /// same name that a new cluster had before its first restore was another key.
     static func names(of backup: ReplicatedState, in present: ReplicatedState) -> [String] {
         guard backup.markingCluster == present.markingCluster else { return [] }
-        // Before level 9 no removal was recorded, but a cluster knows its own past.
+        // Before level 9 no removal was recorded, but a cluster knows its own past. Its id proves
+        // nothing: a reinstalled host founds an empty cluster with the same one.
         let isOwnPast =
-            !backup.rules.tracksRestores && backup.cluster == present.cluster
-            && backup.index <= present.index
+            !backup.rules.tracksRestores && backup.index <= present.index
+            && backup.members.keys.contains {
+                present.members[$0] != nil || present.formerMembers.contains($0)
+            }
         return backup.updateKeys.keys.sorted().filter { name in
             let isRecorded = present.removedKeys.seconds[name].map { $0 >= backup.clockSeconds }
             return present.updateKeys[name] == nil && (isOwnPast || isRecorded == true)

@@ -15,6 +15,15 @@ extension ReplicatedState {
         backupStage = nil
     }
 
+    /// Takes the guests' notes out of a backup. A guest that was not read again still has them.
+    package mutating func withholdNotes() {
+        let rules = rules
+        guard rules.withholdsNotes else { return }
+        for id in guests.filter({ !$0.value.guest.comment.isEmpty }).keys {
+            guests[id]?.guest.withholdComment(by: rules)
+        }
+    }
+
     /// Prepares a backup's state for `restoringCommands`, by giving it the new cluster's id and
     /// re-encrypted keys. The state is of no use for anything else afterwards.
     ///

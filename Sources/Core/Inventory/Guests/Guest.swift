@@ -42,6 +42,8 @@ package struct Guest: Hashable, Sendable {
     package var tags: [String] = []
     /// The notes, as Proxmox's API returns them, without white space at the end; at most 64 KiB.
     package var comment = ""
+    /// Whether the guest has notes that are left out of `comment`.
+    package var isCommentWithheld = false
     /// The guest's NICs, sorted by `key`, no key twice.
     package var interfaces: [GuestInterface] = []
     /// Whether the addresses in use have been read, and no configuration change has replaced them
@@ -306,5 +308,13 @@ extension GuestAddress: Comparable {
     package static func < (left: Self, right: Self) -> Bool {
         (left.address, left.device, left.origin, left.deviceMAC?.bits ?? 0)
             < (right.address, right.device, right.origin, right.deviceMAC?.bits ?? 0)
+    }
+}
+
+extension Guest {
+    /// Leaves the notes out, since people keep passwords in them.
+    package mutating func withholdComment(by rules: DerivationRules) {
+        if !comment.isEmpty { isCommentWithheld = rules.withholdsNotes }
+        comment = ""
     }
 }

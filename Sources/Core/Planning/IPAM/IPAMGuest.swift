@@ -62,7 +62,8 @@ package struct IPAMGuest: Hashable, Sendable {
     package var diskBytes: UInt64 = 0
     /// The guest's tags; sorted, no duplicates.
     package var tags: [String] = []
-    package var comment = ""
+    /// The guest's notes; `nil` if they are withheld.
+    package var comment: String? = ""
     /// The guest's NICs, sorted by key.
     package var interfaces: [Interface] = []
     /// The guest's primary addresses: at most one of each family.

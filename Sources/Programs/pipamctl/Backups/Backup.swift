@@ -75,12 +75,12 @@ struct Backup: AsyncParsableCommand {
     func run() async throws {
         try await common.withClient { client in
             guard file != "list" else { return try BackupList.print(common) }
-            if automatic == .daily, try await client.answer(to: StatusAPI.status()).backup == nil {
+            if automatic == .daily, try await !Self.holdsState(client) {
                 return StandardStreams.complain(
-                    "pipamctl: no backup is made: this host is a witness, or has no cluster yet"
-                )
+                    "pipamctl: no backup is made: this host is a witness, or has no cluster yet")
             }
-            let recipient = try (to ?? automatic?.publicKey).map { path throws(ControlError) in
+            let keyFile = try to ?? (automatic == nil ? nil : AutomaticBackup.publicKey())
+            let recipient = try keyFile.map { path throws(ControlError) in
                 try BackupFiles.body(ofPEM: path, "PUBLIC KEY")
             }
             let text = try await client.octets(
@@ -90,6 +90,11 @@ struct Backup: AsyncParsableCommand {
                 _ = try? await client.answer(to: BackupAPI.report())
             }
         }
+    }
+
+    private static func holdsState(_ client: ControlClient) async throws -> Bool {
+        let status = try await client.answer(to: StatusAPI.status())
+        return status.cluster != nil && (status.backup != nil || !status.sources.isEmpty)
     }
 
     /// Writes the backup, calls `report`, and then removes older ones.

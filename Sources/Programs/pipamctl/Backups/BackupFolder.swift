@@ -26,7 +26,7 @@ struct BackupFolder {
     /// The path of a backup that is made now.
     func newPath() -> String { "\(path)/\(name())" }
 
-    /// Removes the oldest backups of this kind and cluster, and returns their paths. The one that
+    /// Removes the oldest backups of this kind and origin, and returns their paths. The one that
     /// was just written stays, whatever the clock says.
     func prune(after new: String, of head: BackupHead, keeping count: Int) throws(ControlError)
         -> [String]
@@ -36,9 +36,7 @@ struct BackupFolder {
         }
         let others = names.filter(isDated).map { "\(path)/\($0)" }.filter { $0 != new }
         let isUnfinished = { (path: String) in path.hasSuffix(BackupFiles.unfinished) }
-        let own = others.filter {
-            !isUnfinished($0) && BackupHead(path: $0)["Cluster"] == head["Cluster"]
-        }
+        let own = others.filter { !isUnfinished($0) && BackupHead(path: $0).origin == head.origin }
         // An incomplete file of an earlier time is from a crash.
         let removed = own.dropLast(count - 1) + others.filter { isUnfinished($0) && $0 < new }
         for file in removed where unlink(file) != 0 && errno != ENOENT {

@@ -24,6 +24,17 @@ struct BackupHead {
         self.init(Array(octets.prefix(max(0, count))))
     }
 
+    /// The cluster and the member that made the backup. A Proxmox host that has lost its state
+    /// founds an empty cluster with the former id, but as another member.
+    var origin: [String?] { [self["Cluster"], self["Member"]] }
+
+    /// The public key in base64 that the backup is encrypted for; `nil` if it is not encrypted.
+    var publicKey: String? {
+        guard let words = self["Protection"]?.split(separator: " "), words.first == "encrypted."
+        else { return nil }
+        return words.last.map(String.init)
+    }
+
     /// What follows a line's name, such as "Cluster".
     subscript(name: String) -> String? {
         lines.first { $0.hasPrefix("\(name): ") }.map { String($0.dropFirst(name.count + 2)) }

@@ -35,7 +35,7 @@ struct BackupList: Encodable {
                     file: "\(folder)/\(name)",
                     made: String(head["Made"]?.prefix { $0 != " " } ?? ""),
                     cluster: cluster,
-                    isEncrypted: head["Protection"]?.hasPrefix("encrypted") == true,
+                    isEncrypted: head.publicKey != nil,
                     holds: head["Holds"] ?? "")
             }
         }

@@ -2,6 +2,7 @@ import ArgumentParser
 import Control
 import ControlText
 import Glibc
+import TerminalText
 
 /// `pipamctl restore`
 struct Restore: AsyncParsableCommand {
@@ -43,6 +44,7 @@ struct Restore: AsyncParsableCommand {
             let call = try call()
             let octets = try await client.octets(of: call)
             let answer = try call.answer(from: octets)
+            defer { if !dryRun { resumeEncryption() } }
             guard !dryRun, writeSettings || isAsked && geteuid() == 0,
                 answer.settingsPlacement != nil
             else {
@@ -55,6 +57,18 @@ struct Restore: AsyncParsableCommand {
             return try await restoration.run(isAgreed: writeSettings)
         }
         guard isDone else { throw CommonOptions.attention }
+    }
+
+    /// Otherwise the next night's backup would show the restored keys to whoever gets it.
+    private func resumeEncryption() {
+        do {
+            guard let path = try AutomaticBackup.resumeEncryption(of: file) else { return }
+            StandardStreams.complain(
+                "Automatic backups are encrypted again, for the key in \(path).")
+        } catch {
+            StandardStreams.complain(
+                "Put backup.pub back, or automatic backups are not encrypted: \(error.problem)")
+        }
     }
 
     private func call() throws(ControlError) -> ControlCall<RestoreAnswer> {

@@ -23,7 +23,7 @@ struct SettingsRestoration {
                 left = left.filter { !["settings", "secrets"].contains($0.about) } + missing
             }
         } catch let error as ControlError {
-            left = left.filter { $0.about != "settings" }
+            left = left.filter { !["settings", "secrets"].contains($0.about) }
             left.append(
                 ReportedProblem(about: "settings", message: error.problem, remedy: error.remedy))
         }
@@ -65,7 +65,9 @@ struct SettingsRestoration {
         return missing.map {
             ReportedProblem(
                 about: "secrets", message: "\($0.name) is missing",
-                remedy: "give it to pipamctl provider add \($0.table.last ?? "")")
+                remedy: $0.table.first == "nameserver"
+                    ? "put it into \(files.path(of: $0))"
+                    : "give it to pipamctl provider add \($0.table.last ?? "")")
         }
     }
 

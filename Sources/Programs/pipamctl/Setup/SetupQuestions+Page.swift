@@ -4,7 +4,7 @@ import TerminalText
 /// The questions about the web page.
 extension SetupQuestions {
     /// Turns the page on or off as it is wanted, on all hosts if they know the setting. It is asked
-    /// once.
+    /// while no file says so.
     func switchPage(in settings: inout SetupSettings, on host: SetupHost) throws {
         let isFirst = settings.domains.isEmpty
         // Without an agent, the versions of the other hosts are unknown.
@@ -14,7 +14,7 @@ extension SetupQuestions {
         else { return }
         // A no to the question must not end a page that another host has turned on for itself.
         if canShare, isWanted || isFirst || given.servesPage != nil {
-            return try settings.sharePage(isWanted)
+            return try settings.sharePage(isWanted, isAlone: isFirst || host.otherNodes.isEmpty)
         }
         try settings.servePage(isWanted)
         guard host.isProxmox, !canShare else { return }
@@ -38,7 +38,7 @@ extension SetupQuestions {
                 Terraform and Ansible can get addresses there.
 
                 """)
-        return try ask("Serve it", "yes", Self.isYes)
+        return try ask("Serve it", settings.domains.isEmpty ? "yes" : "no", Self.isYes)
     }
 
     /// Whether the page shows Proxmox's certificate; `nil` to leave it as it is.

@@ -231,9 +231,12 @@ struct SetupSettings {
     }
 
     /// Turns the page on or off for all hosts, and drops this host's own choice.
-    mutating func sharePage(_ isWanted: Bool) throws(ControlError) {
+    ///
+    /// - Parameter isAlone: no other host can have turned its own page on. A shared `false` would
+    ///   then only keep hosts from doing so later.
+    mutating func sharePage(_ isWanted: Bool, isAlone: Bool) throws(ControlError) {
         isPageChanged = isWanted != (servesPage ?? false)
-        if isWanted != shared?.text.flag(Self.pageKey) {
+        if isWanted != shared?.text.flag(Self.pageKey) ?? (isAlone ? false : nil) {
             try shared?.text.set("enabled", in: ["web"], to: "\(isWanted)")
         }
         guard own.text.has(Self.pageKey) else { return }

@@ -65,10 +65,10 @@ struct WantedFields: Sendable {
 
     /// The fields of a VM. Unknown values are left out, so that the fields stay as they are.
     func vm(_ guest: IPAMGuest, hasDisks: Bool) -> FieldValues {
-        var fields: FieldValues = [
-            .name: name(of: guest),
-            .comments: guest.comment.filter { $0 != "\0" }.withoutBlanksAround.withPlainLineEnds,
-        ]
+        var fields: FieldValues = [.name: name(of: guest)]
+        fields[.comments] =
+            guest.comment?.filter { $0 != "\0" }.withoutBlanksAround
+            .withPlainLineEnds
         fields[.status] = status(guest.runState)
         if guest.virtualCPUs > 0 { fields[.vcpus] = "\(guest.virtualCPUs)" }
         if guest.memoryBytes > 0 {

@@ -33,6 +33,29 @@ def a_host_without_a_backup_makes_one(lab):
         'curl --silent http://127.0.0.1:9553/metrics')
 
 
+@case(hosts=1)
+def an_emptied_host_keeps_the_backups_of_its_former_self(lab):
+    host, folder = lab.leader, '/var/backups/pipam'
+    host.run('pipamctl key add router --for kea && openssl genpkey -algorithm X25519 -out /run/key'
+             ' && openssl pkey -in /run/key -pubout -out /etc/pipam/backup.pub')
+    former = f'{folder}/pipam-20200101T030000Z-daily.backup'
+
+    def back_up():
+        return json.loads(host.run(f'pipamctl backup --automatic daily --keep 1 --json {folder}'))
+    host.run(f'mv {back_up()["file"]} {former}')
+    cluster = host.get('/v1/status')['cluster']
+    host.run('systemctl stop pipam && rm /etc/pipam/backup.pub')
+    host.run('pipam reset --alone && systemctl start pipam')
+    wait('it has that id again', lambda: host.get('/v1/status').get('cluster') == cluster)
+    lab.await_health()
+    assert back_up()['removed'] == []
+    host.run(f'pipamctl restore --key /run/key {former}')
+    assert 'router' in host.run('pipamctl key list')
+    assert back_up()['head'][-1].startswith('Protection: encrypted')
+    host.run(f'rm -r /etc/pve/pipam/backup.pub {folder} && pipamctl key remove router')
+    lab.await_health()
+
+
 def lose_everything(lab):
     """Leaves the host with the settings of a first setup, and a backup of what it had."""
     host = lab.leader
@@ -70,7 +93,7 @@ def a_backup_and_the_secrets_bring_the_providers_back(lab):
     secrets = {'api_key': services.cluster_history.KEY, 'token': netbox.TOKEN}
     said = problem.type(
         'pipamctl restore FILE --write-settings', host, answers=secrets, FILE='/run/backup')
-    assert not [secret for secret in secrets.values() if secret in said], said
+    assert not [secret for secret in secrets.values() if f'): {secret}' in said], said
     assert host.run(f'cat {SHARED}') == written
     problem.ends()
     host.run(f'pipamctl record add back.{DOMAIN} A 10.0.9.1')

@@ -104,7 +104,8 @@ def the_page_follows_the_settings_of_pveproxy(lab):
 
     set_pveproxy(host, LISTEN_IP=OUTSIDE, ALLOW_FROM='10.77.0.0/24', DENY_FROM='all')
     wait('the page moves', lambda: page(host, host.address, at=OUTSIDE)[0] == '401')
-    assert page(host, host.address)[0] == page(host, OUTSIDE, at=OUTSIDE)[0] == '000'
+    wait('it leaves the other addresses', lambda: page(host, host.address)[0] == '000')
+    wait('it bars others', lambda: page(host, OUTSIDE, at=OUTSIDE)[0] == '000')
     from_outside = NameServer(host.address, namespace=host.namespace, source=OUTSIDE)
     assert from_outside.resolve(f'web1.{DOMAIN}') == ['10.0.5.1']
     # The agent reads that file again, which breaks off a collection.

@@ -16,6 +16,7 @@ EXCHANGES: list[tuple[str, str, str, str]] = [
         "run pipam reset --alone",
         "one command does that",
     ),
+    ("POST backup", "pipam backup 1", "pipam backup 2", "a backup holds the settings"),
     ("POST records/", "; records of guests go with their guests", "", "no guest has that name"),
     (
         'POST networks/set {"network":"lan","vlan":5}',
