@@ -139,7 +139,8 @@ package struct Subjects: Sendable {
             store: store, peers: peers, files: files, signing: signing, watch: backupWatch)
     }
     var restores: RestoreOperations {
-        .init(store: store, files: files, signing: signing, awaitRestore: awaitRestore)
+        .init(
+            store: store, peers: peers, files: files, signing: signing, awaitRestore: awaitRestore)
     }
     var clusterStatus: ClusterStatusOperations {
         .init(store: store, peers: peers, cluster: cluster, survey: survey, states: stateComparison)

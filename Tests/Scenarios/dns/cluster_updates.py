@@ -357,11 +357,11 @@ def keys_for_certificates_do_no_more(lab: Lab) -> None:
         with contextlib.suppress(dns.xfr.TransferError):
             expect(key.at[1].transfer(), 'no transfer')
         expect(key.at[1].add('_acme-challenge.app102', 'TXT', 'value'), 'NOERROR')
-        for name in (ZONE, '_dmarc', 'app102'):
+        for name in ('app102', ZONE, '_dmarc', 'app102'):
             expect(key.at[1].add(name, 'TXT', 'value'), 'REFUSED')
         if client != 'traefik':
             lab.first.ctl('key', 'remove', 'issuer')
-    lab.notice('update_refused', '--add --zone')
+    assert '--add --zone' in lab.notice('update_refused', 'issuer', 'app102')['remedy']
     aliases = {'_acme-challenge.shop': 'hop', 'hop': 'app102', 'plain': 'app103'}
     for name, target in aliases.items():
         lab.first.ctl('record', 'add', f'{name}.{ZONE}', 'CNAME', f'{target}.{ZONE}')

@@ -220,18 +220,18 @@ class Checks:
         assert self.secrets() == before
 
     def enter_accepts_what_is_new_after_an_upgrade(self):
-        files = {pathlib.Path('/etc/pve/pipam/cluster.toml'): '[listening]\nenabled = true\nask = true\ndevices = true\n',
-                 pathlib.Path('/etc/pipam/config.toml'): '[web]\nenabled = true\n'}
-        before = {path: path.read_text() for path in files}
-        for path, lines in files.items():
-            path.write_text(before[path].replace(lines, '') + '# Ours.\n')
+        path = pathlib.Path('/etc/pve/pipam/cluster.toml')
+        listening, web = '[listening]\nenabled = true\nask = true\ndevices = true\n', '[web]\nenabled = true\n'
+        before = path.read_text()
+        path.write_text(before.replace(listening, '').replace(web, '') + '# Ours.\n')
+        # Enter opens no port on hosts that have done without it.
         status, text = on_terminal(self.setup, [
-            (prompt, '') for prompt in ('internal]: ', 'networks [1]: ', '[10.0.5.2]: ', 'them [yes]: ',
-                                        'Serve it [yes]: ', 'certificate [no]: ', '[Y/n] ')])
+            (prompt, 'y' if 'Serve' in prompt else '')
+            for prompt in ('internal]: ', 'networks [1]: ', '[10.0.5.2]: ', 'them [yes]: ',
+                           'Serve it [no]: ', 'certificate [no]: ', '[Y/n] ')])
         assert status == 0, text
-        for path, lines in files.items():
-            assert lines in path.read_text() and '# Ours.' in path.read_text(), text
-            path.write_text(before[path])
+        assert all(lines in path.read_text() for lines in (listening, web, '# Ours.')), text
+        path.write_text(before)
 
     def what_a_person_wrote_is_changed_after_a_question(self):
         path = pathlib.Path('/etc/pve/pipam/cluster.toml')

@@ -15,6 +15,7 @@ struct RestoreOperations: Sendable {
     private static let shownClaims = 10
 
     let store: ControlStore
+    let peers: Peers
     let files: SettingsProposer?
     let signing: SigningServices
     let awaitRestore: @Sendable () async -> Void
@@ -60,6 +61,7 @@ struct RestoreOperations: Sendable {
     private func submit(_ content: BackupContent, to cluster: ClusterID) async throws(ControlError)
         -> UInt64
     {
+        if !content.secrets.isEmpty { try await peers.awaitSecret(in: signing.keys.secrets) }
         let handed = try handedOver(content, to: cluster, present: await store.state)
         var index: UInt64 = 0
         for command in handed.restoringCommands(as: .random(in: 1 ... .max)) {

@@ -46,12 +46,12 @@ struct KeyOperations: Sendable {
                 "the settings have a key of this name: [nameserver.keys.\(request.name)]",
                 remedy: "choose another name")
         }
-        try await awaitSecret()
+        try await peers.awaitSecret(in: secrets)
         return try await withSettings(try await run(request, plan: planAdd), for: request)
     }
 
     func set(_ request: UpdateKeyRequest) async throws(ControlError) -> UpdateKeyAnswer {
-        if request.replacesSecret { try await awaitSecret() }
+        if request.replacesSecret { try await peers.awaitSecret(in: secrets) }
         return try await withSettings(try await run(request, plan: planSet), for: request)
     }
 
@@ -70,20 +70,6 @@ struct KeyOperations: Sendable {
         }
         if !late.isEmpty { answer.edit?.warnings = (edit.warnings ?? []) + late }
         return answer
-    }
-
-    /// Waits until this host has a cluster secret that no former member knows, which takes a new
-    /// cluster or member a few seconds. After a timeout, planning the edit reports a missing
-    /// secret.
-    private func awaitSecret() async throws(ControlError) {
-        guard peers.cluster != nil, !peers.isWitness else { return }
-        try await store.catchUp()
-        let end = ContinuousClock.now + Peers.secretTimeout
-        while .now < end, !Task.isCancelled,
-            await store.read({ $0.needsSecret || $0.secret?.id != secrets.current?.id })
-        {
-            await Task.pause(for: .milliseconds(100))
-        }
     }
 
     private func makeSecret(for key: inout UpdateKey) throws(ControlError) {

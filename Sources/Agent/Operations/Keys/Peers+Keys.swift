@@ -9,7 +9,21 @@ extension Peers {
     /// How long a change of an update key waits for each host's confirmation.
     private static let keyTimeout = Duration.seconds(3)
     /// How long `key add` waits for the cluster's secret, and for a new member's copy of it.
-    static let secretTimeout = Duration.seconds(20)
+    private static let secretTimeout = Duration.seconds(20)
+
+    /// Waits until this host has a cluster secret that no former member knows, which takes a new
+    /// cluster or member a few seconds. After a timeout, using the secret reports that it is
+    /// missing.
+    func awaitSecret(in secrets: SecretStore) async throws(ControlError) {
+        guard cluster != nil, !isWitness else { return }
+        try await store.catchUp()
+        let end = ContinuousClock.now + Self.secretTimeout
+        while .now < end, !Task.isCancelled,
+            await store.read({ $0.needsSecret || $0.secret?.id != secrets.current?.id })
+        {
+            await Task.pause(for: .milliseconds(100))
+        }
+    }
 
     /// Waits until the other hosts use the present keys. Returns those that did not confirm it.
     func awaitKeys() async -> [String] {

@@ -44,8 +44,7 @@ def an_emptied_host_keeps_the_backups_of_its_former_self(lab):
         return json.loads(host.run(f'pipamctl backup --automatic daily --keep 1 --json {folder}'))
     host.run(f'mv {back_up()["file"]} {former}')
     cluster = host.get('/v1/status')['cluster']
-    host.run('systemctl stop pipam && rm /etc/pipam/backup.pub')
-    host.run('pipam reset --alone && systemctl start pipam')
+    host.run(f'rm /etc/pipam/backup.pub && {ANEW}')
     wait('it has that id again', lambda: host.get('/v1/status').get('cluster') == cluster)
     lab.await_health()
     assert back_up()['removed'] == []
@@ -60,8 +59,8 @@ def lose_everything(lab):
     """Leaves the host with the settings of a first setup, and a backup of what it had."""
     host = lab.leader
     host.run('pipamctl backup /run/backup')
-    host.run(f'systemctl stop pipam && rm {SHARED} /run/pipam-files/*-key /etc/pve/priv/pipam/*-key'
-             ' /run/pipam-files/netbox-token /etc/pve/priv/pipam/netbox-token')
+    host.run(f'systemctl stop pipam && rm -f {SHARED} /etc/pve/priv/pipam/*-key'
+             ' /run/pipam-files/*-key /run/pipam-files/netbox-token /etc/pve/priv/pipam/netbox-token')
     host.run(ANEW)
     lab.set_up()
 

@@ -56,6 +56,8 @@ def a_killed_leader_is_reported_and_nothing_is_repeated(lab):
     mail, (first, second, third) = Mailbox(lab), lab.hosts
     for host in lab.hosts:
         mail.serve(host)
+    for host in (first, second):
+        host.configure({'web': {'enabled': False}})
     third.run(f'{SETUP} --notify --web')
     lab.await_health()
     first.run('pipamctl publish pause')

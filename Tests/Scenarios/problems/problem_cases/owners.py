@@ -157,7 +157,6 @@ def one_setup_turns_the_page_on_for_all_hosts(lab):
     first.run(f'{SETUP} --web')
     for host, is_on in ((first, True), (second, True), (third, False)):
         wait(f'{host} follows', lambda host=host, is_on=is_on: has_page(host) == {is_on})
-    second.run('systemctl start pipam-web')
     wait('it is served', lambda: page(second, second.address)[0] == '401')
     lab.await_health()
     second.run(f'{SETUP} --no-web')
