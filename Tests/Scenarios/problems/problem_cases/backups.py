@@ -59,8 +59,8 @@ def lose_everything(lab):
     """Leaves the host with the settings of a first setup, and a backup of what it had."""
     host = lab.leader
     host.run('pipamctl backup /run/backup')
-    host.run(f'systemctl stop pipam && rm -f {SHARED} /etc/pve/priv/pipam/*-key'
-             ' /run/pipam-files/*-key /run/pipam-files/netbox-token /etc/pve/priv/pipam/netbox-token')
+    secrets = '{/etc/pve/priv/pipam,/run/pipam-files}/{*-key,netbox-token}'
+    host.run(f'systemctl stop pipam && rm -f {SHARED} {secrets}')
     host.run(ANEW)
     lab.set_up()
 
