@@ -20,6 +20,8 @@ ISOLATED = ("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "-
 FOLDER = shlex.quote(str(PROGRAMS))
 ZONE_SERVER = shlex.quote(str(ROOT / ".build/debug/zone-server"))
 TOFU = "tofu/bin/tofu"
+# The procedures of owner/interruptions.py, with their numbers of hosts.
+INTERRUPTED = {"reset": 3, "founding": 1, "recovery": 2, "restore": 1, "merge": 1}
 SCRIPTS = {
     path.stem: path
     for path in ROOT.glob("Tests/Scenarios/*/[a-z]*[a-z0-9]")
@@ -79,6 +81,15 @@ SCENARIOS = [
     script("cluster_owner", "--hosts 3 roll_back renumber_all split_off recover", seconds=150),
     script("cluster_owner-moved", "--hosts 2 --seeds 1-4 recover remove_after_move", tiers=LONG),
     script("cluster_owner-seeds", "--seeds 1-40", tiers=LONG, seconds=1800),
+    script("cluster_owner-copies", "--hosts 1 clone roll_back_to_the_night", seconds=60),
+    *(
+        script(f"cluster_owner-{name}{suffix}", f"--hosts {hosts} interrupt_{name} {more}", **how)
+        for name, hosts in INTERRUPTED.items()
+        for suffix, more, how in (
+            ("", f"--seeds 1-2 --stride {5 if name == 'restore' else 20}", {"seconds": 60}),
+            ("-everywhere", "--seeds 1-4", {"tiers": LONG, "seconds": 900}),
+        )
+    ),
     cluster("cluster_removal", seconds=50),
     cluster("cluster_return", expect=counts("members", 3)),
     cluster("cluster_runbook", seconds=90),

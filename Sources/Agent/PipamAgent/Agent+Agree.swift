@@ -19,11 +19,12 @@ extension Agent {
     /// The replicated log, and what lets this host join it.
     var clusterServices: [any Service] {
         let former = FormerRecords(
-            dataDirectory: loaded.configuration.dataDirectory, parts: parts, logger: logger)
+            dataDirectory: loaded.configuration.dataDirectory, stateStore: stateStore, parts: parts,
+            logger: logger)
         return [
             ClusterService(cluster: cluster, handlers: clusterHandlers),
             BackgroundService { await LateEnrolment(cluster: cluster, logger: logger).run() },
-            ClusterChangeWatch(cluster: cluster),
+            ClusterChangeWatch(cluster: cluster, parts: parts),
             updateNotices,
             BackgroundService { if await cluster.awaitFencing() { store.markOutdated() } },
             BackgroundService { await former.run() },
@@ -36,6 +37,8 @@ extension Agent {
         handlers.leadChanged = {
             wakePublishing()
             problemsChanged.send()
+            // Claims may have ended while no leader could remove their rows.
+            claimsEnded.send()
         }
         handlers.listRead = { requests.record($0) }
         handlers.answerForwarded = { [router = subjects.router] in
@@ -83,6 +86,6 @@ extension Agent {
     private func wakePublishing() {
         reconcilers.wake()
         signing.signal.send()
-        signedCopyGuard.wake()
+        copyGuard.wake()
     }
 }

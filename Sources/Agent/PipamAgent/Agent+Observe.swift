@@ -26,11 +26,16 @@ extension Agent {
     /// The activity for the first configuration. If files cannot be read, it tries again: those in
     /// Proxmox's file system may be missing for a while.
     private func firstActivity() async -> Activity? {
+        // The log says whose marks are ours.
+        await cluster.restored()
         while !Task.isCancelled {
             do {
                 let loaded = files.loaded
                 let activity = try await activity(for: loaded)
+                // A later activity has replaced this one already.
+                guard !Task.isCancelled else { return nil }
                 show(activity, under: loaded)
+                await checkMarks()
                 parts.set(loaded.problems, of: .configuration)
                 return activity
             } catch {

@@ -46,8 +46,8 @@ extension Agent {
         let restored: @Sendable () async -> Void = { [cluster] in
             await cluster.restored()
             await updates.grantKeys()
-            await signedCopyGuard.updateOffer()
         }
+        copyGuard.begin(settings)
         // First, so that the certificate is there when the name server starts.
         return (certificate.map { [$0] } ?? []) + [
             NameserverService(
@@ -57,7 +57,10 @@ extension Agent {
                 restored: restored),
             BackgroundService { await keepCookieKeys() },
             updates,
-            BackgroundService { await signedCopyGuard.run(settings) },
+            BackgroundService {
+                await cluster.restored()
+                await copyGuard.run()
+            },
         ]
     }
 

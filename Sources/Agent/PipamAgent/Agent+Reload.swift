@@ -48,6 +48,11 @@ extension Agent {
         }
     }
 
+    /// Has the providers made again if a restore was applied while they were being made.
+    func checkMarks() async {
+        if await !usesPresentMarks() { marks.send() }
+    }
+
     private func usesPresentMarks() async -> Bool {
         addressServers.use(marksOf: await stateStore.read(\.markingCluster))
     }
@@ -83,7 +88,7 @@ extension Agent {
     /// - Parameter isAskedFor: by a person. Otherwise the restart that a change needs may be on its
     ///   way, as it is during `pipamctl setup`.
     func adopt(_ new: ConfigurationFile.Loaded, isAskedFor: Bool = false) async throws {
-        try ClusterChangeWatch(cluster: cluster).check()
+        try ClusterChangeWatch(cluster: cluster, parts: parts).check()
         _ = try ClusterSettings(new.configuration).resolvedZones()
         Self.log(new, to: logger)
         if cluster.current != nil, loaded.configuration.cluster.role == .full {
@@ -96,6 +101,7 @@ extension Agent {
             }
             show(activity, under: new)
             replacements.continuation.yield(activity)
+            await checkMarks()
         } else if loaded.configuration.cluster.role == .full {
             // The settings are proposed once there is a cluster.
             try await files.replace(with: new)

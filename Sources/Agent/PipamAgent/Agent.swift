@@ -42,7 +42,7 @@ package struct Agent: Sendable {
     let statistics = StatisticsSource()
     let feed: EventFeed
     let signing: SigningServices
-    let signedCopyGuard: SignedCopyGuard
+    let copyGuard: CopyGuard
     let updateNotices: UpdateNotices
     let comparison = ComparisonResults()
     /// Sent when a restored backup makes another cluster's entries at providers ours.
@@ -99,9 +99,7 @@ package struct Agent: Sendable {
             configuration: loaded.configuration, keepJournals: { store.keep($0) },
             publish: { try store.publish($0) }, logger: logger)
         signing = SigningServices(secrets: cluster.secrets)
-        signedCopyGuard = SignedCopyGuard(
-            stateStore: cluster.stateStore, store: store,
-            hasSecondaries: !configuration.nameserver.transfer.secondaries.isEmpty)
+        copyGuard = CopyGuard(stateStore: cluster.stateStore, store: store)
         updateNotices = UpdateNotices(
             failures: store.updates.failures, cluster: cluster, parts: parts, logger: logger)
         devices = DeviceWatch(view: host, stateStore: cluster.stateStore, logger: logger)

@@ -1,4 +1,5 @@
 package import ClusterState
+package import Consensus
 package import Inventory
 import Planning
 package import Zones
@@ -16,6 +17,8 @@ extension StateStore {
         package var hasFormerCluster = false
         /// This node has now applied the log that it inherited as the leader.
         package var beginsLead = false
+        /// The entries with which a term begins, each with the term before.
+        package var begunTerms: [(first: LogPosition, formerTerm: UInt64)] = []
         /// The incarnations under which this node has proposed these entries.
         package var ownStarts: Set<UInt64> = []
 
@@ -27,6 +30,7 @@ extension StateStore {
         /// Nothing was applied.
         var isEmpty: Bool {
             commands.isEmpty && !changesMembers && !isRestored && !beginsLead && ownStarts.isEmpty
+                && begunTerms.isEmpty
         }
     }
 

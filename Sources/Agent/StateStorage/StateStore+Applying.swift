@@ -13,6 +13,9 @@ extension StateStore: StateMachine {
         var changes: [ZoneChange] = []
         var actions: [Submissions.Action] = []
         for entry in entries {
+            let position = LogPosition(index: entry.index, term: entry.term)
+            if entry.term > lastEntry.term { summary.begunTerms.append((position, lastEntry.term)) }
+            lastEntry = position
             switch entry.content {
             case .command(let octets):
                 let applied = try apply(octets, at: entry.index, &actions)
@@ -115,6 +118,7 @@ extension StateStore: StateMachine {
         while let chunk = try nextChunk() { try reader.append(chunk) }
         let before = Set(state.zones.zones.keys)
         state = try reader.finish()
+        lastEntry = LogPosition(index: descriptor.index, term: descriptor.term)
         changedIndex = state.index
         recorder?.restored(state, atSeconds: WallClock.nowSeconds())
         digests = DigestHistory()

@@ -17,6 +17,21 @@ extension StateStore {
         guard isThere else { throw .stopped }
     }
 
+    /// Whether the state has, within `timeout`, everything that was committed before the call.
+    package func isCurrent(within timeout: Duration) async -> Bool {
+        guard let log else { return false }
+        let (answers, answer) = AsyncStream.makeStream(of: UInt64.self)
+        // A read does not end when it is cancelled, so it must not be a child task.
+        let read = Task {
+            if let index = try? await log.readIndex() { answer.yield(index) }
+            answer.finish()
+        }
+        defer { read.cancel() }
+        let found = await firstOf(within: timeout) { await answers.first { _ in true } }
+        guard case let index?? = found else { return false }
+        return await wait(within: timeout) { $0.index >= index }
+    }
+
     /// Waits until the state fulfils a condition and its zones are published. Returns `false` if
     /// that takes longer than `timeout`.
     package func wait(

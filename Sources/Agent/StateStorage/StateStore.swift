@@ -1,5 +1,5 @@
 package import ClusterState
-import Consensus
+package import Consensus
 package import Inventory
 import Planning
 import Records
@@ -57,6 +57,8 @@ package actor StateStore {
     private let outgoing: AsyncStream<[UInt8]>
     let keepJournals: JournalReader
     let publish: Publisher
+    /// The last entry that was applied.
+    package internal(set) var lastEntry = LogPosition(index: 0, term: 0)
     /// The digests of the zones at their latest serials.
     package var digests = DigestHistory()
     /// The index of the last entry that did more than move the cluster's time.

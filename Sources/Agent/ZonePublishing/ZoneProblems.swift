@@ -13,10 +13,7 @@ extension SigningHealth {
         zones.flatMap { zone in
             [zone.parentTask, zone.ending(nowSeconds: nowSeconds), keyProblem(of: zone, knows)]
         }.compactMap(\.self) + brokenDelegations.map(\.problem)
-            + signedCopies.sorted { $0.key < $1.key }.map {
-                $0 == catalog
-                    ? .secondaryHasCatalog($0, at: $1) : .secondaryHasSignedCopy($0, at: $1)
-            }
+            + foreignCopies.map(\.problem)
     }
 
     /// The zones that are served without their latest changes, each as the problem that it becomes
@@ -125,37 +122,6 @@ extension Problem {
             remedies: [isSigned ? Remedy(removal, addition) : Remedy(removal)])
     }
 
-    static func secondaryHasSignedCopy(_ apex: DomainName, at secondary: String) -> Problem {
-        Problem(
-            .secondaryHasSignedCopy, in: apex,
-            """
-            secondary \(secondary) has a signed copy, and the zone is unsigned here, so no \
-            secondary gets it
-            """,
-            remedies: [
-                Remedy(
-                    "restore the backup that has its keys: `pipamctl restore FILE`",
-                    """
-                    or remove its DS record at the parent, and replace the copy: `pipamctl zone \
-                    dnssec allow-unsigned \(apex)`
-                    """)
-            ])
-    }
-
-    static func secondaryHasCatalog(_ apex: DomainName, at secondary: String) -> Problem {
-        Problem(
-            .secondaryHasSignedCopy, in: apex,
-            """
-            secondary \(secondary) has this catalog from elsewhere, and would delete the zones \
-            that ours lacks, also signed ones, so no secondary gets it
-            """,
-            remedies: [
-                Remedy(
-                    "restore the backup that has those zones: `pipamctl restore FILE`",
-                    "or replace the catalog: `pipamctl zone dnssec allow-unsigned \(apex)`")
-            ])
-    }
-
     static func signaturesEnding(_ apex: DomainName, atSeconds end: UInt64, nowSeconds: UInt64)
         -> Problem
     {
@@ -214,7 +180,7 @@ extension Problem {
     }
 
     /// A problem whose summary is the zone's name and the message.
-    private init(
+    init(
         _ code: ProblemCode, in apex: DomainName, _ message: String, remedies: [Remedy] = []
     ) {
         self.init(

@@ -3520,12 +3520,106 @@ package nonisolated struct MessageTransferVerdict: Sendable {
   fileprivate var _signedAt: String? = nil
 }
 
+/// Level 9: which copies of a zone at secondaries a cluster has made or continues.
+package nonisolated struct MessageZoneLineage: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var apex: String = String()
+
+  /// The first serial that this cluster has served.
+  package var first: UInt32 {
+    get {_first ?? 0}
+    set {_first = newValue}
+  }
+  /// Returns true if `first` has been explicitly set.
+  package var hasFirst: Bool {self._first != nil}
+  /// Clears the value of `first`. Subsequent reads from it will return its default value.
+  package mutating func clearFirst() {self._first = nil}
+
+  package var continued: [MessageZoneLineage.Serials] = []
+
+  package var findings: [MessageZoneLineage.Finding] = []
+
+  /// The first serial that it has transferred.
+  package var transferred: UInt32 {
+    get {_transferred ?? 0}
+    set {_transferred = newValue}
+  }
+  /// Returns true if `transferred` has been explicitly set.
+  package var hasTransferred: Bool {self._transferred != nil}
+  /// Clears the value of `transferred`. Subsequent reads from it will return its default value.
+  package mutating func clearTransferred() {self._transferred = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated struct Serials: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// Absent if every earlier serial is among them.
+    package var first: UInt32 {
+      get {_first ?? 0}
+      set {_first = newValue}
+    }
+    /// Returns true if `first` has been explicitly set.
+    package var hasFirst: Bool {self._first != nil}
+    /// Clears the value of `first`. Subsequent reads from it will return its default value.
+    package mutating func clearFirst() {self._first = nil}
+
+    package var last: UInt32 = 0
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _first: UInt32? = nil
+  }
+
+  package nonisolated struct Finding: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    /// Its address and port.
+    package var secondary: String = String()
+
+    /// Absent if its copy may be replaced.
+    package var foreignSerial: UInt32 {
+      get {_foreignSerial ?? 0}
+      set {_foreignSerial = newValue}
+    }
+    /// Returns true if `foreignSerial` has been explicitly set.
+    package var hasForeignSerial: Bool {self._foreignSerial != nil}
+    /// Clears the value of `foreignSerial`. Subsequent reads from it will return its default value.
+    package mutating func clearForeignSerial() {self._foreignSerial = nil}
+
+    /// A foreign copy is signed, or the secondary signs ours by itself.
+    package var isSigned: Bool = false
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _foreignSerial: UInt32? = nil
+  }
+
+  package init() {}
+
+  fileprivate var _first: UInt32? = nil
+  fileprivate var _transferred: UInt32? = nil
+}
+
 package nonisolated struct MessageSettleTransfers: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   package var verdicts: [MessageTransferVerdict] = []
+
+  package var lineages: [MessageZoneLineage] = []
 
   /// A person wants this, so it replaces earlier verdicts.
   package var isApproval: Bool = false
@@ -7069,6 +7163,11 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
   package var transferVerdicts: [MessageTransferVerdict] {
     get {_storage._transferVerdicts}
     set {_uniqueStorage()._transferVerdicts = newValue}
+  }
+
+  package var zoneLineages: [MessageZoneLineage] {
+    get {_storage._zoneLineages}
+    set {_uniqueStorage()._zoneLineages = newValue}
   }
 
   /// From level 9 on.
@@ -13549,9 +13648,146 @@ nonisolated extension MessageTransferVerdict: SwiftProtobuf.Message, SwiftProtob
   }
 }
 
+nonisolated extension MessageZoneLineage: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ZoneLineage"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}first\0\u{1}continued\0\u{1}findings\0\u{1}transferred\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.apex) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self._first) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.continued) }()
+      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.findings) }()
+      case 5: try { try decoder.decodeSingularUInt32Field(value: &self._transferred) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.apex.isEmpty {
+      try visitor.visitSingularStringField(value: self.apex, fieldNumber: 1)
+    }
+    try { if let v = self._first {
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 2)
+    } }()
+    if !self.continued.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.continued, fieldNumber: 3)
+    }
+    if !self.findings.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.findings, fieldNumber: 4)
+    }
+    try { if let v = self._transferred {
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 5)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageZoneLineage, rhs: MessageZoneLineage) -> Bool {
+    if lhs.apex != rhs.apex {return false}
+    if lhs._first != rhs._first {return false}
+    if lhs.continued != rhs.continued {return false}
+    if lhs.findings != rhs.findings {return false}
+    if lhs._transferred != rhs._transferred {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageZoneLineage.Serials: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageZoneLineage.protoMessageName + ".Serials"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}first\0\u{1}last\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self._first) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.last) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._first {
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 1)
+    } }()
+    if self.last != 0 {
+      try visitor.visitSingularUInt32Field(value: self.last, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageZoneLineage.Serials, rhs: MessageZoneLineage.Serials) -> Bool {
+    if lhs._first != rhs._first {return false}
+    if lhs.last != rhs.last {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageZoneLineage.Finding: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageZoneLineage.protoMessageName + ".Finding"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}secondary\0\u{3}foreign_serial\0\u{3}is_signed\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.secondary) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self._foreignSerial) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.isSigned) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.secondary.isEmpty {
+      try visitor.visitSingularStringField(value: self.secondary, fieldNumber: 1)
+    }
+    try { if let v = self._foreignSerial {
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 2)
+    } }()
+    if self.isSigned != false {
+      try visitor.visitSingularBoolField(value: self.isSigned, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageZoneLineage.Finding, rhs: MessageZoneLineage.Finding) -> Bool {
+    if lhs.secondary != rhs.secondary {return false}
+    if lhs._foreignSerial != rhs._foreignSerial {return false}
+    if lhs.isSigned != rhs.isSigned {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension MessageSettleTransfers: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SettleTransfers"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}verdicts\0\u{3}is_approval\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}verdicts\0\u{3}is_approval\0\u{2}B\u{e}lineages\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -13561,6 +13797,7 @@ nonisolated extension MessageSettleTransfers: SwiftProtobuf.Message, SwiftProtob
       switch fieldNumber {
       case 1: try { try decoder.decodeRepeatedMessageField(value: &self.verdicts) }()
       case 2: try { try decoder.decodeSingularBoolField(value: &self.isApproval) }()
+      case 900: try { try decoder.decodeRepeatedMessageField(value: &self.lineages) }()
       default: break
       }
     }
@@ -13573,11 +13810,15 @@ nonisolated extension MessageSettleTransfers: SwiftProtobuf.Message, SwiftProtob
     if self.isApproval != false {
       try visitor.visitSingularBoolField(value: self.isApproval, fieldNumber: 2)
     }
+    if !self.lineages.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.lineages, fieldNumber: 900)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageSettleTransfers, rhs: MessageSettleTransfers) -> Bool {
     if lhs.verdicts != rhs.verdicts {return false}
+    if lhs.lineages != rhs.lineages {return false}
     if lhs.isApproval != rhs.isApproval {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
@@ -19081,7 +19322,7 @@ nonisolated extension MessageRecordStage: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0\u{4}F\u{3}transfer_verdicts\0\u{4}d\u{1}removed_keys\0\u{3}awaited_providers\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0\u{4}F\u{3}transfer_verdicts\0\u{4}d\u{1}removed_keys\0\u{3}awaited_providers\0\u{4};zone_lineages\0")
 
   fileprivate class _StorageClass {
     var _index: UInt64 = 0
@@ -19112,6 +19353,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
     var _isResolverStepDismissed: Bool = false
     var _orphanedAliases: [MessageOrphanedAliases] = []
     var _transferVerdicts: [MessageTransferVerdict] = []
+    var _zoneLineages: [MessageZoneLineage] = []
     var _removedKeys: [MessageRemovedKey] = []
     var _awaitedProviders: [String] = []
 
@@ -19152,6 +19394,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       _isResolverStepDismissed = source._isResolverStepDismissed
       _orphanedAliases = source._orphanedAliases
       _transferVerdicts = source._transferVerdicts
+      _zoneLineages = source._zoneLineages
       _removedKeys = source._removedKeys
       _awaitedProviders = source._awaitedProviders
     }
@@ -19202,6 +19445,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         case 800: try { try decoder.decodeRepeatedMessageField(value: &_storage._transferVerdicts) }()
         case 900: try { try decoder.decodeRepeatedMessageField(value: &_storage._removedKeys) }()
         case 901: try { try decoder.decodeRepeatedStringField(value: &_storage._awaitedProviders) }()
+        case 960: try { try decoder.decodeRepeatedMessageField(value: &_storage._zoneLineages) }()
         default: break
         }
       }
@@ -19304,6 +19548,9 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       if !_storage._awaitedProviders.isEmpty {
         try visitor.visitRepeatedStringField(value: _storage._awaitedProviders, fieldNumber: 901)
       }
+      if !_storage._zoneLineages.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._zoneLineages, fieldNumber: 960)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -19341,6 +19588,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         if _storage._isResolverStepDismissed != rhs_storage._isResolverStepDismissed {return false}
         if _storage._orphanedAliases != rhs_storage._orphanedAliases {return false}
         if _storage._transferVerdicts != rhs_storage._transferVerdicts {return false}
+        if _storage._zoneLineages != rhs_storage._zoneLineages {return false}
         if _storage._removedKeys != rhs_storage._removedKeys {return false}
         if _storage._awaitedProviders != rhs_storage._awaitedProviders {return false}
         return true

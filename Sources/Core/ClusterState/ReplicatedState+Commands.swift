@@ -27,6 +27,7 @@ extension ReplicatedState {
         var steps = steps(of: command.body)
         let before = rules.undoSkipsNoOps ? RepeatableEffect(of: command.body, in: self) : nil
         let result = perform(command, by: node)
+        if rules.knowsOwnCopies { transferVerdicts.follow(result.changes, among: zones) }
         if let before, before == RepeatableEffect(of: command.body, in: self) { return result }
         if case .editRecords(let edit) = command.body, !edit.isImport { steps += lastSteps }
         if rules.acceptsEdits, result.outcome.refusal == nil { keepRevision(of: steps, command) }
@@ -154,6 +155,9 @@ extension ReplicatedState {
         if rules.guardsSignedCopies, !former.guardsSignedCopies {
             // Secondaries have copied these zones already, and may sign them by themselves.
             transferVerdicts = TransferVerdicts(allowing: zones.zones.keys)
+        }
+        if rules.knowsOwnCopies, !former.knowsOwnCopies {
+            transferVerdicts.beginLineages(among: zones)
         }
         return changes
     }

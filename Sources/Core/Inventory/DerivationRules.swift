@@ -350,6 +350,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// have not been connected again. Backups hold the settings file.
     package var tracksRestores: Bool { level >= Level.v090 }
 
+    /// The state knows which copies at secondaries are its own, and what each secondary has.
+    package var knowsOwnCopies: Bool { level >= Level.v090 }
+
     /// An import of entries records its DHCP pools in the same edit.
     package var importsPools: Bool { level >= Level.v090 }
 

@@ -9,7 +9,7 @@ extension ProblemCode {
         zonesNotServed, noCluster,
         hostRemoved, hostRolledBack, logNotWritable, memberPortClosed, joinRefused, noQuorum,
         voterDead,
-        removedHostBack, hostSplitOff, hostTooOld,
+        removedHostBack, hostSplitOff, twoClusters, hostTooOld,
         memberStalled, workFailing, sharedSettingsUnusable, settingsNotInForce, providersDiffer,
         memberCertificateEnding, settingsWaiting, joinWaiting,
         zoneWithheld, zoneDisputed, zoneDiffersElsewhere, statesDiffer,
@@ -18,7 +18,8 @@ extension ProblemCode {
         observerDown, pageUnusable, unitDown, backupMissing, nameServersUnreachable,
         sdnGatewayTaken, tlsCertificateUnusable,
         tlsCertificateDates, metricsDown, smartProxyDown, smartProxyFiles, secondaryBehind,
-        secondaryHasSignedCopy, updateRefused, signatureRefused, updateCovered,
+        secondaryHasSignedCopy, secondaryHasOtherCopy, updateRefused, signatureRefused,
+        updateCovered,
         controlSocketDown, providerFailing, providerZoneBlocked, providerZoneUnapproved,
         providerBrake, providerZoneWarning, providerConflict, providerDrift, providerZoneLeft,
         providerAbandoned, providerNotBack,
@@ -122,6 +123,10 @@ extension ProblemCode {
         "host_split_off", .error, .cluster, title: "Host was split off",
         "A host has left the Proxmox cluster, but has no pipam cluster of its own.",
         remedies: .part("NAME"))
+    package static let twoClusters = Self(
+        "two_clusters", .error, .cluster, title: "Two pipam clusters",
+        "The hosts of one Proxmox cluster are in two pipam clusters.",
+        remedies: "run `pipam reset` on the hosts whose state is to be put aside")
     package static let hostTooOld = Self(
         "host_too_old", .error, .cluster, title: "Joining host is too old",
         "A host cannot join, since its version of pipam is too old.",
@@ -305,9 +310,14 @@ extension ProblemCode {
         "if this host refuses its transfers, correct what the message names")
     package static let secondaryHasSignedCopy = Self(
         "secondary_has_signed_copy", .error, .secondaries, title: "Secondary has a signed copy",
-        "A secondary has a zone signed that is unsigned here, so secondaries do not get the zone.",
+        "A secondary has a zone signed with keys that this cluster lacks, so it does not get it.",
         remedies: "restore the backup that has the zone's keys",
         "to replace the signed copy, run `pipamctl zone dnssec allow-unsigned ZONE`")
+    package static let secondaryHasOtherCopy = Self(
+        "secondary_has_other_copy", .error, .secondaries, title: "Secondary has another copy",
+        "A secondary has a copy of a zone that this cluster did not make, so it does not get it.",
+        remedies: "restore the backup that has the zone's records, or import the zone",
+        "to replace the copy, run `pipamctl zone dnssec allow-unsigned ZONE`")
     package static let updateRefused = Self(
         "update_refused", .notice, .zones, title: "Update refused",
         "A host refused a signed dynamic update within the last hour.",

@@ -88,7 +88,7 @@ extension ProblemCode {
             .cluster
         case .voterDead, .memberSilent, .leaderSilent, .leaderProblem, .proxmoxHostOffline,
             .removedHostBack, .providersDiffer, .joinWaiting, .networkNotApplied, .apiCallFailed,
-            .hostRolledBack, .hostSplitOff, .hostTooOld, .memberStalled:
+            .hostRolledBack, .hostSplitOff, .twoClusters, .hostTooOld, .memberStalled:
             .host
         case .firewallBlocks, .firewallLimits, .zoneWithheld, .keysNotReadable, .apiFailing,
             .apiNotReadYet, .listeningFailed:

@@ -25,6 +25,8 @@ package struct ProblemRegistry: Sendable {
         case providerSettings
         /// Checks what is left of the cluster that this host had before.
         case formerCluster
+        /// Checks whose the directory is that the hosts share.
+        case sharedDirectory
         /// Asks systemd about the other units.
         case units
         /// Counts the time without a backup.

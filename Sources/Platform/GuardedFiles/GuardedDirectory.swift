@@ -128,6 +128,13 @@ package final class GuardedDirectory: Sendable {
         }
         return (Owner(user: status.user, group: status.group), status.mode)
     }
+
+    /// The room on its disk that users other than root have, in octets.
+    package func freeOctets() throws(OperationError) -> UInt64 {
+        var room = statvfs()
+        guard fstatvfs(descriptor, &room) == 0 else { throw OperationError("read", path) }
+        return UInt64(room.f_bavail) * UInt64(room.f_frsize)
+    }
 }
 
 // MARK: - Files
@@ -194,9 +201,11 @@ extension GuardedDirectory {
     }
 
     /// Moves a file or directory into another directory of the same file system.
-    package func move(_ name: String, into other: GuardedDirectory) throws(OperationError) {
+    package func move(
+        _ name: String, into other: GuardedDirectory, as newName: String? = nil
+    ) throws(OperationError) {
         try manner.step("moving \(path)/\(name)")
-        guard renameat(descriptor, name, other.descriptor, name) == 0 else {
+        guard renameat(descriptor, name, other.descriptor, newName ?? name) == 0 else {
             throw OperationError("move", "\(path)/\(name)")
         }
         try other.synchronise()

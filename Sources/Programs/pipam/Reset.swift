@@ -1,6 +1,5 @@
 import ArgumentParser
 import Control
-import GuardedFiles
 import PipamAgent
 import TerminalText
 
@@ -33,33 +32,19 @@ struct Reset: AsyncParsableCommand {
 
     func run() async throws {
         try await failing {
-            let reset = try await planned()
+            let reset = try await HostReset(
+                path: common.config, environment: common.environment, isAlone: alone,
+                areOthersLost: areOthersLost)
             try StandardStreams.emit(
                 "This host gets a new identity.\n" + section("Steps", reset.steps)
                     + section("Afterwards", reset.advice))
             guard !dryRun else { return }
-            if !yes { try await confirm(reset) }
+            guard yes || Terminal.agrees(to: "\nReset this host?") else {
+                throw ControlError.conflict(
+                    "nothing was changed", remedy: "add --yes to reset this host")
+            }
             try await reset.perform()
             try StandardStreams.emit("\nDone. pipamctl status shows how the host is doing.\n")
-        }
-    }
-
-    private func planned() async throws -> HostReset {
-        try await HostReset(
-            path: common.config, environment: common.environment, isAlone: alone,
-            areOthersLost: areOthersLost)
-    }
-
-    /// Throws unless a person agrees, and the cluster is still as it was before the question.
-    private func confirm(_ reset: HostReset) async throws {
-        guard Terminal.agrees(to: "\nReset this host?") else {
-            throw ControlError.conflict(
-                "nothing was changed", remedy: "add --yes to reset this host")
-        }
-        guard try await planned().agrees(with: reset) else {
-            throw OperationError.refused(
-                reason: "nothing was changed, since the cluster has changed meanwhile",
-                remedy: "run the command again")
         }
     }
 }

@@ -202,11 +202,11 @@ extension Zone.DNSSEC {
     struct AllowUnsigned: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "allow-unsigned",
-            abstract: "Let an unsigned zone replace a secondary's signed copy.",
+            abstract: "Let a zone replace a secondary's copy from elsewhere.",
             discussion: """
-                If a secondary has a signed copy of a new zone, no secondary gets the zone until a \
-                backup is restored, or you run this. First remove the DS record at the parent, or \
-                validating resolvers reject the zone.
+                A secondary whose copy this cluster did not make does not get the zone until you \
+                restore a backup, import the zone, or run this. If the copy is signed, first \
+                remove the DS record at the parent, or validating resolvers reject the zone.
                 """)
 
         @OptionGroup var common: CommonOptions

@@ -19,6 +19,7 @@ package final class ZoneStore: Sendable {
     private let isOutdated = Atomic(false)
     private let journals = Mutex<[DomainName: ZoneJournal]>([:])
     private let announcer = Mutex(Announcer())
+    private let copyJudge = Mutex<(any CopyJudge)?>(nil)
     /// The dynamic updates of these zones, and the keys that may send them.
     package let updates = UpdateQueue()
 
@@ -79,9 +80,20 @@ package final class ZoneStore: Sendable {
         announcer.withLock { $0.withhold(apexes) }
     }
 
-    /// Suspends transfers and NOTIFY also for the zones that the offer leaves out.
-    package func offer(_ offer: TransferOffer) {
-        announcer.withLock { $0.offer(offer) }
+    /// Decides which copies transfers may replace; without one, all.
+    package var judge: (any CopyJudge)? {
+        get { copyJudge.withLock { $0 } }
+        set { copyJudge.withLock { $0 = newValue } }
+    }
+
+    /// Names the secondaries that the judge does not admit, by zone. They are not called behind,
+    /// and are notified when that ends.
+    package func hold(_ secondaries: [DomainName: Set<String>]) {
+        announcer.withLock { $0.hold(secondaries) }
+    }
+
+    func isHeld(_ apex: DomainName, from secondary: Endpoint) -> Bool {
+        announcer.withLock { $0.held[apex]?.contains("\(secondary)") == true }
     }
 
     /// Whether transfers and NOTIFY are suspended for the zone.

@@ -72,6 +72,7 @@ extension ZoneSigner {
             includeTransition(content, &draft)
         } else {
             includeOpen(open, content, &draft)
+            includeAnnouncement(content, &draft)
             settle(content, &draft)
             includeDue(content, &draft)
         }
@@ -368,6 +369,19 @@ extension ZoneSigner {
     /// Adds the next sets of a switch between NSEC and NSEC3 to the draft, while it has room.
     private mutating func includeTransition(_ content: Content, _ draft: inout Draft) {
         while draft.hasRoom, let key = transition.popLast() { renew(key, content, &draft) }
+    }
+
+    /// Adds the CDS and CDNSKEY sets once their time has come, with the set of the chain that lists
+    /// them.
+    private mutating func includeAnnouncement(_ content: Content, _ draft: inout Draft) {
+        let isDue =
+            draft.isServed ? firstAnnouncementSeconds <= draft.seconds : !signer.ring.awaitsFirstDS
+        guard isDue != chain.announcesKeys else { return }
+        chain.announcesKeys = isDue
+        draft.touched.insert(apex)
+        for type in [RecordType.cds, .cdnskey] {
+            renew(RecordSetKey(owner: apex, type: type), content, &draft)
+        }
     }
 
     /// Renews sets that are not as they should be, then those whose signatures expire.

@@ -94,6 +94,7 @@ package struct ZoneSigner: Sendable {
         let keys = published[soa] == nil ? Array(published.keys) + [soa] : Array(published.keys)
         var tree = NameTree(apex: apex, keys: keys)
         chain = DenialChain(denial: denial, tree: &tree)
+        chain.announcesKeys = published[.init(owner: apex, type: .cds)] != nil
         self.tree = tree
         announcementSeconds = ring.nextAnnouncementSeconds(caches, after: seconds)
         survey(published, atSeconds: seconds)
@@ -107,9 +108,15 @@ package struct ZoneSigner: Sendable {
         guard isSettled else { return 0 }
         let times = [
             due.nextSeconds(refreshSeconds: signer.refreshSeconds), soaDueSeconds,
-            announcementSeconds,
+            announcementSeconds, chain.announcesKeys ? nil : firstAnnouncementSeconds,
         ]
         return times.compactMap { $0 }.min() ?? soaDueSeconds
+    }
+
+    /// From when a zone that is served signed has CDS and CDNSKEY sets. A parent that reads them
+    /// sets the DS record, and resolvers that still have the zone unsigned would then reject it.
+    var firstAnnouncementSeconds: UInt64 {
+        signer.ring.awaitsFirstDS ? caches.signedSeconds(signer.ring.policy) : 0
     }
 
     /// No published set waits to be renewed.
@@ -232,6 +239,7 @@ extension ZoneSigner {
         switch key.type {
         case .nsec, .nsec3: return chain.set(key, ttlSeconds: denialTTLSeconds, tree)
         case _ where key.owner != apex: return nil
+        case .cds where !chain.announcesKeys, .cdnskey where !chain.announcesKeys: return nil
         case .nsec3param:
             guard chain.denial == .nsec3 else { return nil }
             return RecordSet(

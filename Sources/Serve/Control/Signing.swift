@@ -68,7 +68,7 @@ package enum SigningAPI {
             Field("parent_removed", \.parentRemoved, .flag),
         ])
 
-    /// Let an unsigned zone replace the signed copies that secondaries have of it.
+    /// Let a zone replace the copies at secondaries that this cluster did not make.
     ///
     /// The answer has the zones that are signed.
     /// - ID: allowUnsigned

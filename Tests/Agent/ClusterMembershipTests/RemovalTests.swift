@@ -33,6 +33,36 @@ import Testing
         #expect(!known.isRemoved(by: MembershipReport(name: "pve2"), of: Self.node(2)))
     }
 
+    @Test func onlyAMemberThatHasNeverHeardOfThisNodeIsOfAnotherLog() {
+        var known = knowledge(members: [1, 2])
+        var report = MembershipReport(name: "pve3", standing: .init(isMember: true))
+        #expect(known.isRival(Self.node(3), by: report))
+        #expect(!known.isRival(Self.node(2), by: report), "it was away when this node joined")
+        report.members = [.init(replica: 101, identity: "", addresses: [])]
+        #expect(!known.isRival(Self.node(3), by: report), "this node was away")
+        report = MembershipReport(name: "pve3", standing: .init(isMember: false))
+        #expect(!known.isRival(Self.node(3), by: report), "it waits to join")
+        report.standing?.isMember = true
+        known.formerMembers = [Self.node(3)]
+        #expect(!known.isRival(Self.node(3), by: report))
+    }
+
+    @Test func theTermsOfAMemberThatLacksAStartDoNotCount() {
+        var known = knowledge(members: [1, 2])
+        known.terms = TermHistory(
+            beginnings: [.init(term: 4, index: 17, formerTerm: 3)],
+            latest: .init(term: 4, index: 18))
+        var report = MembershipReport(name: "pve2", standing: .init(isMember: true))
+        report.standing?.terms = TermHistory(beginnings: [], latest: .init(term: 3, index: 40))
+        report.standing?.starts = StartHistory(latest: 7, recent: [5, 7])
+        let own = StartHistory(latest: 1, recent: [1])
+        for (start, isLacking) in [(UInt64(7), false), (6, true)] {
+            known.latestStarts = [Self.node(2): start]
+            #expect(known.isOldCopy(own, by: report, of: Self.node(2)) == !isLacking)
+            #expect(known.isOldCopy(Self.node(2), by: report) == isLacking)
+        }
+    }
+
     @Test func aRecoveryCountsThatNeverKnewThisNode() {
         let known = knowledge(members: [1, 2])
         var report = MembershipReport(name: "pve2", formerReplicas: [55], recoveredSeconds: 9)

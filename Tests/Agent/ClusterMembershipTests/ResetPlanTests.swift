@@ -58,6 +58,20 @@ import Testing
         #expect(Self.result(ResetSurvey(name: "pve1", others: [Self.silent])) == "joins")
     }
 
+    @Test func aMemberDoesNotJoinThroughADirectoryThatHasLostItsCluster() {
+        var survey = Self.voter(beside: Self.living(), Self.living())
+        survey.vacantDirectory = "/etc/pve/priv/pipam"
+        #expect(Self.result(survey).contains("restore that directory"))
+        survey.others = []
+        #expect(Self.result(survey) == "beginsAnew")
+    }
+
+    @Test func theLastMemberUnderAnotherNameFoundsAClusterOfItsOwn() {
+        var survey = Self.voter()
+        survey.name = "clone"
+        #expect(Self.result(survey) == "founds")
+    }
+
     @Test func noFlagFoundsAClusterBesideALivingMember() {
         var survey = Self.voter(beside: Self.living(), Self.silent)
         #expect(Self.result(survey, alone: true, lost: true).contains("pve3, which runs"))

@@ -147,6 +147,27 @@ import Testing
                     change: .remove(Cluster.id(2)), context: [], now: expected, tookEffect: true))
     }
 
+    @Test func aLearnerForgetsASilentLeader() throws {
+        let cluster = try Cluster(voters: 1)
+        let leader = try #require(cluster.replicas[try cluster.elect()])
+        let id = Cluster.id(2)
+        try cluster.start(id)
+        let learner = try #require(cluster.replicas[id])
+        #expect(try leader.propose(.addLearner(id), context: []) == .accepted)
+        let timeout = ReplicaSettings(id: id).electionTicks
+        func pass(_ ticks: UInt32, _ replicas: Replica<MemoryLog>...) throws -> ReplicaID? {
+            for _ in 0..<ticks {
+                for replica in replicas { try replica.tick() }
+                try cluster.settle()
+            }
+            return try learner.status().leader
+        }
+        #expect(try pass(3 * timeout, learner, leader) == Cluster.id(1))
+        #expect(try pass(2 * timeout - 1, learner) == Cluster.id(1))
+        #expect(try pass(1, learner) == nil)
+        #expect(try pass(1, leader) == Cluster.id(1))
+    }
+
     @Test func theSoleVoterCannotLeave() throws {
         let cluster = try Cluster(voters: 1)
         let leader = try cluster.elect()

@@ -93,8 +93,8 @@ import Zones
                     == "127.0.0.1")
             let status = try await wait(for: server) { !$0.heard.isEmpty }
             #expect(status.heard.count == 1 && status.refusals.isEmpty && status.unheard.isEmpty)
-            store.offer(.only([]))
-            store.offer(.only([Self.zone]))
+            store.hold([Self.zone: ["\(secondary.endpoint)"]])
+            store.hold([:])
             #expect(try Self.accept(from: known, refusing: refuses, nextNotify, secondary) == known)
         }
     }

@@ -70,7 +70,7 @@ import Testing
         }
     }
 
-    @Test func aSignedCopyOrACatalogIsFound() async throws {
+    @Test func copiesAreFoundWithTheirKeys() async throws {
         let zones = ["example.com.", "example.net.", "nowhere.example.", "alias.example.com."]
             .map { name($0) }
         let keys = RecordSet(
@@ -79,28 +79,22 @@ import Testing
         let alias = names("*.example.com.", .cname, "example.com.")
         let store = try NameserverTests.store(["example.com.": [keys, alias], "example.net.": []])
         try await withServer(store) { endpoint, _ in
-            let find = { (catalog: DomainName?, only: Set<DomainName>) in
-                var settings = NameserverSettings(endpoints: [endpoint])
-                settings.transfer.secondaries = [.init(endpoint: endpoint)]
-                settings.transfer.secondaries[0].zones = only
-                let found = await SignedCopies.find(
-                    of: zones, catalog: catalog, settings, within: .seconds(60))
-                return Set(found.keys)
+            let found = await SecondaryCopies.ask(
+                zones.reduce(into: [:]) { $0[$1] = [endpoint] }, from: [endpoint],
+                within: .seconds(5))
+            let keys = found.compactMapValues {
+                if case .copy(let copy) = $0[endpoint] { copy.isSigned } else { nil }
             }
-            #expect(await find(nil, []) == [zones[0]])
-            #expect(await find(zones[1], []) == [zones[0], zones[1]])
-            #expect(await find(zones[2], [zones[1], zones[2]]).isEmpty)
+            #expect(keys == [zones[0]: true, zones[1]: false] && found.count == 2)
         }
     }
 
     @Test func aSecondaryThatAnswersOnlyOurListenAddressIsAskedFromThere() async throws {
         let secondary = try Datagrams()
         let listening = Endpoint(address: try #require(IPAddress("127.0.0.2")), port: 53)
-        var settings = NameserverSettings(endpoints: [listening])
-        settings.transfer.secondaries = [.init(endpoint: secondary.endpoint)]
         let zone = name("example.com.")
-        let finding = Task { [settings] in
-            await SignedCopies.find(of: [zone], settings, within: .seconds(60))
+        let finding = Task { [server = secondary.endpoint] in
+            await SecondaryCopies.ask([zone: [server]], from: [listening], within: .seconds(60))
         }
         // Its refusal comes first.
         for isKnown in [false, true] {
@@ -108,9 +102,9 @@ import Testing
             while (sender.address == listening.address) != isKnown {
                 (reply, sender) = try #require(try secondary.receive())
             }
-            reply.replaceSubrange(2..<4, with: isKnown ? [0x86, 0] : [0x80, 5])
+            reply.replaceSubrange(2..<4, with: isKnown ? [0x80, 2] : [0x80, 5])
             try secondary.send(reply, to: sender)
         }
-        #expect(await finding.value == [zone: secondary.endpoint])
+        #expect(await finding.value == [zone: [secondary.endpoint: .nothing]])
     }
 }

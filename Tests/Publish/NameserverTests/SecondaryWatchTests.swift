@@ -15,6 +15,7 @@ import Testing
     private var holding: SerialReply.Holding? = .serial(SerialNumber(1))
     /// The request that it makes when it is notified, and that is refused.
     private var reaction: (refusal: TransferRefusal, having: SerialNumber?)?
+    private var signsItself = false
     private var queries = 0
     private var reminders = 0
 
@@ -52,7 +53,9 @@ import Testing
         let now = now
         queries += 1
         watch.update(zone, at: 0) { $0.asked(now: now) }
-        guard let holding, watch.answered(holding, of: zone, by: 0, now: now) != nil else { return }
+        guard let holding,
+            watch.answered(holding, of: zone, by: 0, signsItself: signsItself, now: now) != nil
+        else { return }
         reminders += 1
         notify()
     }
@@ -72,6 +75,19 @@ import Testing
 
     private mutating func refuse(_ refusal: TransferRefusal) {
         watch.refused(refusal, of: zone, now: now)
+    }
+
+    @Test mutating func oneThatSignsLagsOnlyIfItsSerialStandsStill() {
+        (signsItself, holding) = (true, .serial(SerialNumber(3)))
+        change(to: 500)
+        let hasLagged = pass(600)
+        change(to: 900)
+        holding = .serial(SerialNumber(4))
+        let hasLaggedAfterChange = pass(600)
+        #expect(!hasLagged && !hasLaggedAfterChange)
+        change(to: 1_000)
+        pass(600)
+        #expect(lag?.served == SerialNumber(4))
     }
 
     @Test(arguments: [SerialReply.Holding.serial(SerialNumber(1)), .nothing])

@@ -57,6 +57,7 @@ import Zones
         let old = former.rawValue
         let new = other(former).rawValue
         let olds = Set(zone.rig.keys.map(\.tag))
+        try zone.awaitFirstCDS()
         zone.rig.setLimit = 20
         let began = zone.rig.now + 1
         try begin(&zone)

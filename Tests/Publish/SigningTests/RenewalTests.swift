@@ -15,6 +15,9 @@ import Zones
     /// Half a year without a change: no signature ever ends, and none is renewed too early.
     @Test func nothingEndsWithoutChanges() throws {
         var rig = try filled(names: 20)
+        // The CDS records come first.
+        rig.now = rig.nextDueSeconds
+        try rig.settle()
         let end = rig.now + 180 * 86_400
         var written = 0
         while rig.now < end {

@@ -93,6 +93,9 @@ struct RollingZone {
         check()
     }
 
+    /// Lets time pass until a newly signed zone has its CDS records.
+    mutating func awaitFirstCDS() throws { try pass(to: rig.nextDueSeconds) }
+
     /// The parent takes over the CDS records; the signing node learns of it by `confirmParent`.
     mutating func parentFollows() throws {
         let set = try #require(rig.published[rig.key(rig.apex, .cds)])

@@ -33,6 +33,7 @@ import Zones
     @Test(arguments: [true, false])
     func keyThatSignsKeys(_ isSeparate: Bool) throws {
         var zone = try RollingZone(Self.policy(.nsec, separate: isSeparate))
+        try zone.awaitFirstCDS()
         let role: ZoneKey.Role = isSeparate ? .keySigning : .combined
         let old = try #require(zone.rig.keys.first { $0.role == role }).tag
         #expect(KeySchedule.objection(toReplacing: role, zone.rig.policy, zone.rig.keys) == nil)
@@ -66,6 +67,7 @@ import Zones
     /// From one key for everything to two, and back.
     @Test func otherRoles() throws {
         var zone = try RollingZone(Self.policy(.nsec3, separate: false))
+        try zone.awaitFirstCDS()
         for isSeparate in [true, false] {
             zone.rig.policy.usesSeparateKeys = isSeparate
             zone.rig.changeLeader()
@@ -178,6 +180,22 @@ import Zones
         var other = rig
         other.opened = []
         #expect(throws: SigningError.closedKey(tag: rig.keys[0].tag)) { try other.makeSigner() }
+    }
+
+    @Test(arguments: SigningPolicy.Denial.allCases)
+    func theParentIsAskedOnceNoResolverHasTheZoneUnsigned(_ denial: SigningPolicy.Denial) throws {
+        var zone = try RollingZone(Self.policy(denial, separate: false))
+        // The longest TTL and propagation.
+        let ready = zone.rig.now + 3_600 + 60
+        for time in [ready - 1, ready] {
+            try zone.pass(to: time)
+            let sets = [RecordType.cds, .cdnskey].compactMap {
+                zone.rig.published[zone.rig.key(zone.rig.apex, $0)]
+            }
+            #expect(sets.count == (time == ready ? 2 : 0))
+            try Verifiers.accept(zone.rig)
+            try zone.rig.expectSameFromScratch()
+        }
     }
 
     /// A zone that is to be unsigned tells its parent so (RFC 8078 section 4).

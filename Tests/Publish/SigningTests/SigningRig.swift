@@ -177,6 +177,8 @@ extension SigningRig {
         other.published = [:]
         other.isServed = false
         other.setLimit = ZoneSigner.setLimit
+        // A zone whose parent has its DS record does not wait with CDS.
+        if published[key(apex, .cds)] != nil { other.keys[0].parentSinceSeconds = now }
         other.changeLeader()
         try other.settle()
         let soa = key(apex, .soa)

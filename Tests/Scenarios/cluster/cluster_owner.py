@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Takes one to five hosts through the manual's procedures, in an order that a seed chooses.
 
-    cluster_owner.py [--seeds 1-40] [--steps 5] [--hosts N] [PROCEDURE ...]
+    cluster_owner.py [--seeds 1-40] [--steps 5] [--hosts N] [--stride 1] [PROCEDURE ...]
 
-Named procedures are carried out instead of chosen ones. owner/procedures.py has them, and
-owner/site.py what is checked after each. Needs root; every seed has namespaces of its own. Prints
-the steps of each seed that fails, and how often each procedure has passed.
+Named procedures are carried out instead of chosen ones. owner/procedures.py and owner/copies.py
+have them, and owner/site.py what is checked after each. Those of owner/interruptions.py run only
+by name. Needs root; every seed has namespaces of its own. Prints the steps of each seed that
+fails, how often each procedure has passed, and at how many points each was interrupted.
 """
 
 import argparse
@@ -23,6 +24,8 @@ import tempfile
 import traceback
 
 import host_lab
+import owner.copies
+import owner.interruptions  # noqa: F401
 from owner.procedures import PROCEDURES
 from owner.site import Site
 from problem_lab import Lab, visible
@@ -42,7 +45,7 @@ def tell_story(seed: int, options: argparse.Namespace) -> int:
     programs = visible(host_lab.PROGRAMS, options.inside / "programs")
     lab = Lab(options.inside, programs, None, options.hosts or chance.randint(1, 5))
     try:
-        site = Site(lab, chance)
+        site = Site(lab, chance, seed, options.stride)
         site.check()
         for named in options.procedures or [None] * options.steps:
             possible = [name for name, (_, sizes) in PROCEDURES.items() if len(site.hosts) in sizes]
@@ -86,6 +89,7 @@ def main() -> int:
     parser.add_argument("--seeds", type=seed_range, default="1")
     parser.add_argument("--steps", type=int, default=5)
     parser.add_argument("--hosts", type=int, choices=range(1, 6), help="at the beginning")
+    parser.add_argument("--stride", type=int, default=1, help="between two interrupted changes")
     parser.add_argument("--jobs", type=int, default=4, help="how many seeds run at once")
     parser.add_argument("--inside", type=pathlib.Path, help=argparse.SUPPRESS)
     options = parser.parse_args()
@@ -93,8 +97,10 @@ def main() -> int:
         return tell_story(options.seeds[0], options)
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         runs = list(pool.map(run_seed, options.seeds))
-    counts = collections.Counter(re.findall(r"(?m)^passed (\w+)", "".join(r.stdout for r in runs)))
-    print(", ".join(f"{name} {counts[name]}" for name in PROCEDURES))
+    said = "".join(run.stdout for run in runs)
+    for pattern in (r"(?m)^passed (\w+)", r"(?m)^(interrupted .*) at \d+:"):
+        counts = sorted(collections.Counter(re.findall(pattern, said)).items())
+        print(", ".join(f"{name} {count}" for name, count in counts))
     failures = [run.returncode for run in runs if run.returncode]
     print(f"{len(runs) - len(failures)} of {len(runs)} seeds pass")
     return min(failures, default=0)

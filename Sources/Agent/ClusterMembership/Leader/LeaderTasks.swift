@@ -11,6 +11,9 @@ import Threads
 struct LeaderTasks: Sendable {
     /// A learner that lacks at most this many entries may vote, since they are on their way.
     private static let tolerableLag: UInt64 = 1_000
+    /// A member whose connection breaks again and again is silent for shorter than this each time.
+    /// Its lack of progress goes on counting meanwhile.
+    private static let passingSilence = Duration.seconds(60)
     /// How long most voters' clocks must stay behind the replicated time before it is set back.
     /// There is no such wait if the replicated time got ahead by a jump.
     private static let clockTimeout = Duration.seconds(3_600)
@@ -139,8 +142,8 @@ struct LeaderTasks: Sendable {
         }
         let step = MembershipPlan.next(
             seats, foreign: foreign, leader: status.id.number, wanted: voters)
-        let open = OpenMemberWork(
-            members: members, step: step, lagging: lagging(status).filter { silent[$0.key] == nil })
+        let behind = lagging(status).filter { silent[$0.key] ?? .zero < Self.passingSilence }
+        let open = OpenMemberWork(members: members, step: step, lagging: behind)
         stateStore.failures.set(open.problems, of: .changingMembers)
         guard let step else { return seats.allSatisfy { $0.isVoter && $0.isReady } }
         await perform(step, among: members)

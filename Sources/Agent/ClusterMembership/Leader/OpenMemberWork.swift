@@ -67,7 +67,10 @@ extension Problem {
             remedies: [
                 Remedy(
                     "run `pipamctl status` on \(name)",
-                    "if that names no cause, run `systemctl restart pipam` there")
+                    """
+                    if that names no cause, check that large packets pass: the hosts and every \
+                    switch port between them need the same MTU
+                    """, "if they do, run `systemctl restart pipam` on \(name)")
             ])
     }
 

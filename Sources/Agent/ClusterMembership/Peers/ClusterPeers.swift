@@ -6,6 +6,7 @@ import Logging
 import NodeEnrolment
 import PeerConnections
 import StateStorage
+import Threads
 
 /// Receives messages and requests from other nodes, and passes each to the part that handles it.
 struct ClusterPeers: PeerHandler {
@@ -25,11 +26,15 @@ struct ClusterPeers: PeerHandler {
         from replica: ReplicaID, descriptor: SnapshotDescriptor
     ) async throws(ConsensusError) -> any SnapshotSink {
         guard let host = runtime.current?.host else { throw .stopped }
+        guard await runtime.removals.acceptsSnapshot(from: replica) else {
+            throw .noAnswer(reason: "the leader has not shown that it goes on from this host's log")
+        }
         return SnapshotReceiver(snapshot: try host.receiveSnapshot(descriptor), sender: replica)
     }
 
     func reached(_ replica: ReplicaID) {
         runtime.logger.info("connected to a member", metadata: ["replica": "\(replica)"])
+        runtime.removals.news.send()
     }
 
     func lost(_ replica: ReplicaID) {

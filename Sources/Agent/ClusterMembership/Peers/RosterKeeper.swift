@@ -1,5 +1,6 @@
 import ClusterState
 import ConfigurationFiles
+import Consensus
 import GuardedFiles
 import Logging
 import NodeEnrolment
@@ -36,6 +37,18 @@ final class RosterKeeper: Sendable {
         }
         if isChanged { changed.send() }
         return value
+    }
+
+    /// Records the first entry of a term, which this node has applied.
+    func recordTerm(at entry: LogPosition, after former: UInt64) {
+        let new = TermHistory.Beginning(term: entry.term, index: entry.index, formerTerm: former)
+        update { $0.terms = TermHistory.adding(new, to: $0.terms ?? []) }
+    }
+
+    /// The terms of the entries up to the last one that this node has applied.
+    func terms(upTo entry: LogPosition) -> TermHistory {
+        TermHistory(
+            beginnings: current.terms ?? [], latest: .init(term: entry.term, index: entry.index))
     }
 
     /// Follows the state's members and writes each change, until the task is cancelled. Call it

@@ -37,10 +37,14 @@ package struct MembershipReport: Codable, Hashable, Sendable {
         var isOldCopy = false
         /// The receiver votes, and the sender reaches no majority without it.
         var needsReceiver = false
-        /// The receiver votes, and all other voters together are no majority.
+        /// The voters that are neither the receiver nor old copies are no majority.
         var hasTooFewVoters = false
         /// The incarnation with which the receiver has last connected to the sender.
         var receiverStart: UInt64?
+        /// The terms of the sender's log; `nil` from a node before 0.9.0.
+        var terms: TermHistory?
+        /// The starts that the sender knows of itself; `nil` from a node before 0.9.0.
+        var starts: StartHistory?
     }
 }
 
@@ -51,12 +55,51 @@ struct MembershipKnowledge: Sendable {
     let members: [NodeID: UInt64]
     let recovery: RecoveryRecord?
     var formerMembers: [NodeID] = []
+    var terms: TermHistory?
+    /// The incarnation with which each member has last connected.
+    var latestStarts: [NodeID: UInt64] = [:]
+    /// This node knows that it is an old copy.
+    var isOldCopy = false
+
+    /// Whether a report shows that its sender is an old copy.
+    func isOldCopy(_ sender: NodeID, by report: MembershipReport) -> Bool {
+        guard !isKnownAsOldCopy(sender, by: report) else { return true }
+        guard !isOldCopy, let terms, let theirs = comparableTerms(of: sender, in: report) else {
+            return false
+        }
+        return theirs.isBranch(of: terms)
+    }
+
+    /// Whether the sender says that it is an old copy, or lacks a start that this node knows of.
+    private func isKnownAsOldCopy(_ sender: NodeID, by report: MembershipReport) -> Bool {
+        report.standing?.isOldCopy == true
+            || latestStarts[sender].map { report.standing?.starts?.lacks($0) == true } == true
+    }
+
+    /// The terms in a member's report, unless a removal or a recovery has parted the two logs, or
+    /// the sender is known to be an old copy. A copy of a stopped agent may begin its next term
+    /// where the original did, and the original's next election would then look like the branch.
+    private func comparableTerms(of sender: NodeID, in report: MembershipReport) -> TermHistory? {
+        guard members[sender] != nil, !isRemoved(by: report, of: sender),
+            !isKnownAsOldCopy(sender, by: report)
+        else { return nil }
+        return report.standing?.terms
+    }
+
+    /// Whether the sender and this node are both members, but neither has ever heard of the other.
+    /// They then have two logs, as after a clone of a single host has joined its original.
+    func isRival(_ sender: NodeID, by report: MembershipReport) -> Bool {
+        members[own] != nil && members[sender] == nil && !formerMembers.contains(sender)
+            && report.standing?.isMember == true && !report.isRemoved && report.members.isEmpty
+    }
 
     /// Whether a report shows that this node, which knows of these starts, is an old copy.
     func isOldCopy(_ starts: StartHistory, by report: MembershipReport, of sender: NodeID) -> Bool {
         guard sender != own else { return false }
         if members[sender] != nil {
+            let theirs = comparableTerms(of: sender, in: report)
             return report.standing?.receiverStart.map(starts.lacks) == true
+                || theirs.map { terms?.isBranch(of: $0) == true } == true
         }
         guard isForgotten(sender, by: report), let listed = report.contact(of: own) else {
             return false

@@ -11,7 +11,7 @@ struct RecoveryRecord: Equatable, Sendable {
 
     /// How many former numbers and lost members are kept.
     private static let maximumCount = 64
-    private static let fileName = "recovery.json"
+    static let fileName = "recovery.json"
 
     let version: Int
     /// This node's replica number since the last recovery.

@@ -1,10 +1,11 @@
 import Inventory
 import ClusterState
 import GuardedFiles
+import NodeEnrolment
 
 /// `removed.json` in the data directory: this node is no member any more, whatever its log says.
 struct RemovalRecord: Equatable, Sendable {
-    private static let fileName = "removed.json"
+    private static let fileName = MemberRoster.removalName
 
     private(set) var version: Int = Self.version
     /// The replica ID that was removed. A recovery gives the node a new one, which voids this
@@ -36,9 +37,12 @@ struct RemovalRecord: Equatable, Sendable {
 }
 
 extension RemovalRecord {
-    /// Whether this says more than an earlier record: an old copy is named by a member, or removed.
+    /// Whether this says more than an earlier record: an old copy is named by a member, is removed,
+    /// or turns out to be one of too many.
     func supersedes(_ earlier: RemovalRecord) -> Bool {
-        earlier.isOldCopy == true && (isOldCopy != true || earlier.toldBy == nil && toldBy != nil)
+        guard earlier.isOldCopy == true else { return false }
+        return isOldCopy != true || earlier.toldBy == nil && toldBy != nil
+            || needsRecovery == true && earlier.needsRecovery != true
     }
 
     /// Records what another node has reported.

@@ -32,12 +32,16 @@ package struct ResetPlan: Equatable, Sendable {
         let isDeserted = survey.living.isEmpty
         if isAlone { try Self.checkFounding(survey, areOthersLost: areOthersLost) }
         if !isAlone { try Self.checkJoining(survey) }
-        if !(isDeserted && areOthersLost) { try Self.checkMajority(survey) }
+        try Self.checkMajority(survey, areOthersLost: areOthersLost)
         let isLast = isDeserted && survey.others.isEmpty && !survey.isRemoved
-        outcome = isAlone ? .founds : isLast ? .beginsAnew : .joins
+        // Under another name it may be a clone, which must not pass for its original's cluster.
+        let mayBeClone = isLast && survey.seat.map { $0.name != survey.name } == true
+        outcome = isAlone || mayBeClone ? .founds : isLast ? .beginsAnew : .joins
         isBesideOthers = isAlone && (survey.mayGoOnElsewhere || survey.isRemoved && !areOthersLost)
         if outcome == .joins { predecessor = survey.seat?.node ?? survey.predecessor }
-        if !isAlone { forgotten = [survey.node].compactMap(\.self) + (isLast ? survey.former : []) }
+        if outcome != .founds {
+            forgotten = [survey.node].compactMap(\.self) + (isLast ? survey.former : [])
+        }
         if let seat = survey.seat, isBesideOthers || outcome == .joins && seat.name != survey.name {
             leftBehind = seat.name
         }
@@ -47,6 +51,14 @@ package struct ResetPlan: Equatable, Sendable {
 
     private static func checkJoining(_ survey: ResetSurvey) throws(OperationError) {
         if let damage = survey.damage { throw damage }
+        if let place = survey.vacantDirectory, !survey.others.isEmpty || survey.isRemoved {
+            throw .refused(
+                reason: "\(place) has lost the cluster's identity and CA, so this host could not "
+                    + "join the other members",
+                remedy: "restore that directory from a file backup; without one, stop pipam on "
+                    + "all hosts, run pipam reset --alone --yes-i-lost-the-others on one of them "
+                    + "and the pipamctl restore that it names, then pipam reset on the others")
+        }
         guard survey.seat?.isWitness == false, !survey.others.isEmpty,
             survey.others.allSatisfy(\.isWitness)
         else { return }
@@ -84,8 +96,11 @@ package struct ResetPlan: Equatable, Sendable {
         }
     }
 
-    private static func checkMajority(_ survey: ResetSurvey) throws(OperationError) {
-        guard survey.isNeeded else { return }
+    /// Throws if the others have no majority without this host.
+    package static func checkMajority(_ survey: ResetSurvey, areOthersLost: Bool)
+        throws(OperationError)
+    {
+        guard survey.isNeeded, !(survey.living.isEmpty && areOthersLost) else { return }
         let recovery =
             "run pipamctl cluster recover --yes-i-lost-the-majority on the host that goes on"
         throw .refused(

@@ -35,8 +35,13 @@ package struct ResetSurvey: Sendable {
     package internal(set) var contacts: [MemberRoster.Entry] = []
     /// Why no node could be enrolled in the shared directory as it is.
     var damage: OperationError?
+    /// The shared directory's path, if it has no cluster.
+    var vacantDirectory: String?
     /// The enrolled nodes that are known to be no members.
     var former: [NodeID] = []
+
+    /// Whether the shared directory's lock keeps every other member from being reset.
+    package var areAllLocked: Bool { others.allSatisfy(\.sharesDirectory) }
 
     /// The members that answer and take part.
     var living: [Other] { others.filter { $0.report?.isRemoved == false } }
@@ -74,6 +79,7 @@ extension ResetSurvey {
         let probe = identity.flatMap { MemberProbe($0, configuration, nowSeconds: nowSeconds) }
         let reports = await probe?.ask(nodes, as: name) ?? [:]
         (canAsk, damage) = (probe != nil, files.damage)
+        vacantDirectory = files.isVacant ? files.place?.path : nil
         contacts = nodes.filter { other in
             // A former member may have been recovered, and have removed this host in turn.
             let isFormer = roster.former.contains(other.node)

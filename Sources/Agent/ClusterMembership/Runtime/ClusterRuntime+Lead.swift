@@ -7,6 +7,7 @@ import Logging
 import NodeEnrolment
 import StateStorage
 import Synchronization
+import Threads
 
 /// What this node does when the leader changes.
 extension ClusterRuntime {
@@ -20,6 +21,7 @@ extension ClusterRuntime {
         for await status in host.statusChanges() {
             if status.leader != last {
                 last = status.leader
+                removals.news.send()
                 leaderless.withLock { $0 = last == nil ? .now : nil }
                 await forgetIntroducedPeers(under: last)
                 let name = await stateStore.read { state in

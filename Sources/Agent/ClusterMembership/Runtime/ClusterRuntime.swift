@@ -90,6 +90,7 @@ package final class ClusterRuntime: Sendable {
     /// Opens after `pipamctl cluster recover` to end the agent, which must restart with the new
     /// log.
     let recovery = Latch()
+    let isRecovering = Atomic(false)
     /// Opens when this node has resumed its log or finished joining; see `isReady`.
     let ready = Latch()
     /// Opens when this node has applied everything that it knew when it last ran.
@@ -135,7 +136,7 @@ package final class ClusterRuntime: Sendable {
             roster: roster)
         removals = try RemovalWatch(
             identity: start.identity, configuration: configuration, stateStore: stateStore,
-            handle: handle, oldCopies: oldCopies, logger: logger)
+            handle: handle, oldCopies: oldCopies, roster: roster, logger: logger)
         history = HistoryLog(
             directory: "\(configuration.dataDirectory)/history",
             keptSeconds: UInt64(configuration.historyDays) * 86_400, logger: logger)
@@ -222,6 +223,9 @@ package final class ClusterRuntime: Sendable {
     package func run(calling handlers: ClusterHandlers = ClusterHandlers()) async throws {
         await stateStore.listen { [memberChange, roster, identity, weak removals] applied in
             if applied.ownStarts.contains(where: identity.starts.lacks) { removals?.markOldCopy() }
+            for (first, former) in applied.begunTerms {
+                roster.recordTerm(at: first, after: former)
+            }
             if applied.changesMembers {
                 memberChange.yield()
                 roster.changed.send()

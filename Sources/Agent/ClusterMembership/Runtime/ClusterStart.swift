@@ -33,6 +33,7 @@ package struct ClusterStart: Sendable {
         let report = try await Enrolment.ensure(configuration, nowSeconds: now)
         let data = try DataDirectory.open(configuration.dataDirectory)
         var identity = try NodeIdentity.loadOrCreate(in: data, nowSeconds: now)
+        try StagedRecovery.finish(in: data, of: identity)
         let warnings = report?.warnings ?? []
         guard let view = try ClusterView.read(in: data), identity.cluster != nil else {
             try identity.beginIncarnation(in: data)

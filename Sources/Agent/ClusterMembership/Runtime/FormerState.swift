@@ -20,8 +20,10 @@ package struct FormerState: Sendable {
         let data = try DataDirectory.open(folder)
         let directory = "\(folder)/\(ClusterStart.logFolder)"
         guard let identity = try NodeIdentity.read(in: data), let cluster = identity.cluster,
-            let id = ReplicaID(identity.replica.number), WriteAheadLog.exists(in: directory)
+            let id = ReplicaID(identity.replica.number)
         else { return nil }
+        try StagedRecovery.finish(in: data, of: identity)
+        guard WriteAheadLog.exists(in: directory) else { return nil }
         let store = StateStore(
             node: identity.node, incarnation: identity.incarnation, publish: { _ in })
         let (restorations, restoration) = AsyncStream.makeStream(of: Void.self)

@@ -46,7 +46,7 @@ package struct DirectoryLock: Sendable {
     /// - Parameter holder: the text that others are shown while they wait.
     package func withLock<Result: Sendable>(
         holder: String,
-        _ body: (GuardedDirectory) throws(OperationError) -> Result
+        _ body: (GuardedDirectory) async throws(OperationError) -> Result
     ) async throws(OperationError) -> Result {
         try place.checkQuorum()
         // Outside Proxmox, the lock is inside the directory, which has to exist first.
@@ -67,7 +67,7 @@ package struct DirectoryLock: Sendable {
         }
         do {
             try directory.replace(Self.holderName, with: Array("\(holder)\n".utf8))
-            let result = try body(directory)
+            let result = try await body(directory)
             try release(held, directory)
             return result
         } catch {

@@ -40,11 +40,36 @@ extension Enrolment {
             loaded.configuration, options, nowSeconds: Int64(WallClock.nowSeconds()))
     }
 
-    /// Runs `pipam enroll` with a loaded configuration. `proxmoxRoot` is where Proxmox's file
-    /// system is mounted on a Proxmox host.
+    /// Runs `pipam enroll` with a loaded configuration, and finishes a reset or a merge that was
+    /// begun. `proxmoxRoot` is where Proxmox's file system is mounted on a Proxmox host.
     package static func run(
         _ configuration: Configuration, _ options: Options, nowSeconds: Int64,
         proxmoxRoot: String = Configuration.Cluster.proxmoxRoot
+    ) async throws -> EnrolmentReport {
+        guard !options.isDryRun,
+            let present = try GuardedDirectory(path: configuration.dataDirectory),
+            let journal = try ResetJournal.read(in: present)
+        else { return try await enrol(configuration, options, nil, nowSeconds, proxmoxRoot) }
+        let data = try DataDirectory.open(configuration.dataDirectory)
+        if !journal.isRenewed(data) { try FormerCluster.requireNoAgent(on: data) }
+        try journal.renew(data)
+        var options = options
+        if ClusterDirectory.configured(configuration.cluster.directory, proxmoxRoot: proxmoxRoot)
+            == nil
+        {
+            options.foundsCluster = options.foundsCluster || journal.cause == .founding
+            guard options.foundsCluster else {
+                try journal.end(in: data)
+                return EnrolmentReport()
+            }
+        }
+        return try await enrol(configuration, options, journal, nowSeconds, proxmoxRoot)
+    }
+
+    /// - Parameter unfinished: a reset or a merge whose new node is in the data directory.
+    private static func enrol(
+        _ configuration: Configuration, _ options: Options, _ unfinished: ResetJournal?,
+        _ nowSeconds: Int64, _ proxmoxRoot: String
     ) async throws -> EnrolmentReport {
         let place = try place(configuration, options: options, proxmoxRoot: proxmoxRoot)
         let members: ProxmoxFileSystem.Members?
@@ -59,10 +84,17 @@ extension Enrolment {
         }
         let request = try request(configuration, place, members, nowSeconds: nowSeconds)
             .with(options)
-        let aside = try FormerCluster.putAside(request)
-        if let aside, options.isDryRun { return EnrolmentReport(done: [aside]) }
+        var journal = unfinished
+        try await journal?.endCluster(for: request)
+        let change = try ClusterChange(request)
+        if let change {
+            if change.isRefused { return try Enrolment(request).goOn(despite: change.refusal) }
+            if options.isDryRun { return EnrolmentReport(done: [change.description]) }
+            journal = try change.putAside()
+        }
         var report = try await Enrolment(request).run()
-        if let aside { report.done.insert(aside, at: 0) }
+        if let change { report.done.insert(change.description, at: 0) }
+        try journal?.end(in: DataDirectory.open(configuration.dataDirectory))
         return options.isDryRun
             ? report : report.handingAccess(from: place, to: configuration.dataDirectory)
     }
@@ -76,21 +108,28 @@ extension Enrolment {
         _ configuration: Configuration, nowSeconds: Int64,
         step: @escaping ClusterDirectory.Step = { _ throws(OperationError) in }
     ) async throws -> EnrolmentReport? {
+        let data = try DataDirectory.open(configuration.dataDirectory, step: step)
+        let journal = try ResetJournal.read(in: data)
+        try journal?.renew(data)
         guard ClusterDirectory.configured(configuration.cluster.directory) == nil else {
             return nil
         }
-        let data = try DataDirectory.open(configuration.dataDirectory, step: step)
         let own = "\(data.path)/\(ClusterDirectory.ownFolder)/\(ClusterDocument.fileName)"
         let hasOwn = FileContent.exists(own)
         let identity = try NodeIdentity.read(in: data)
         let isNew = identity?.cluster == nil
         let joins = configuration.cluster.directory == .none || identity?.predecessor != nil
-        guard hasOwn || (isNew && !joins) else { return nil }
+        guard hasOwn || (isNew && !joins) || journal?.cause == .founding else {
+            try journal?.end(in: data)
+            return nil
+        }
         var options = Options()
         options.foundsCluster = true
         var request = try request(configuration, options: options, nowSeconds: nowSeconds)
         request.step = step
-        return try await Enrolment(request).run()
+        let report = try await Enrolment(request).run()
+        try journal?.end(in: data)
+        return report
     }
 
     /// Builds the enrolment request for this host from its configuration.

@@ -33,9 +33,14 @@ package struct Enrolment: Sendable {
     /// The report if the agent can run although `error` prevented what is due. Throws the error if
     /// the agent cannot run, or if the operator asked for something that cannot wait.
     func putOff(_ error: OperationError) throws(OperationError) -> EnrolmentReport {
-        guard error.isTransient || error.isAboutRoom || error.isAboutDisk, !request.isDryRun,
-            request.forgotten == nil,
-            !request.rotatesCA, var report = usableReport()
+        guard error.isTransient || error.isAboutRoom || error.isAboutDisk else { throw error }
+        return try goOn(despite: error)
+    }
+
+    /// As `putOff`, for any error.
+    func goOn(despite error: OperationError) throws(OperationError) -> EnrolmentReport {
+        guard !request.isDryRun, request.forgotten == nil, !request.rotatesCA,
+            var report = usableReport()
         else { throw error }
         report.obstacle = error
         report.warnings.append(

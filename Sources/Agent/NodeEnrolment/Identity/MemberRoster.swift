@@ -29,6 +29,8 @@ package struct MemberRoster: Equatable, Sendable {
     }
 
     private static let fileName = "members.json"
+    /// The file beside it which says that this node is no member any more.
+    package static let removalName = "removed.json"
 
     package private(set) var version: Int = Self.version
     /// The members. Until this node has joined, those that `pipam reset` found.
@@ -37,6 +39,8 @@ package struct MemberRoster: Equatable, Sendable {
     package var former: [NodeID] = []
     /// The members that were last seen in another Proxmox cluster than this host.
     package var apart: [NodeID] = []
+    /// Where the latest terms of this node's log began; `nil` until version 0.9.0 has started.
+    package var terms: [TermHistory.Beginning]?
     /// The last start with which each replica has connected, the newest last.
     private var starts: [Start] = []
 

@@ -3,7 +3,7 @@
 /// A start is known by its incarnation. The upper half of that number counts the starts, and the
 /// lower half is random. So a directory that was rolled back never repeats an incarnation, and it
 /// lacks the starts that were made after the copy, however often it has been started since.
-package struct StartHistory: Equatable, Sendable {
+package struct StartHistory: Codable, Hashable, Sendable {
     /// How many starts are remembered.
     package static let limit = 128
     private static let randomBits: UInt64 = 32

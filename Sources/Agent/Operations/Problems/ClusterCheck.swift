@@ -38,12 +38,13 @@ struct ClusterCheck: Sendable {
             + (cluster?.removals.returnedHosts.map(\.problem) ?? [])
     }
 
-    /// The other members that were rolled back, and those that were split off.
+    /// The other hosts that were rolled back, have a log of their own, or were split off.
     private func estrangedMembers(_ facts: ClusterFacts) -> [Problem] {
         guard let cluster, !cluster.wasRemoved else { return [] }
         let copies = cluster.oldCopies.replicas
         return facts.list.filter { copies.contains($0.replica) && $0.successor == nil }
-            .map { facts.rollbackProblem(of: $0.name) }
+            .map { facts.rollbackProblem(of: $0.name, among: copies) }
+            + cluster.removals.rivals.map { .twoClusters(beside: $0, own: cluster.nodeName) }
             + cluster.split.leavers.sorted().map { .hostSplitOff($0, isMember: true) }
     }
 
@@ -108,7 +109,9 @@ struct ClusterCheck: Sendable {
         }
         if cluster.isUnanswered { return .notAdmitted }
         let others = facts.list.filter { $0.isVoter && $0.node != cluster.identity.node }
-        let online = others.isEmpty ? [] : await onlineHosts()
+        // An old copy answers, so it is not the network that keeps it away.
+        let copies = facts.list.filter { cluster.oldCopies.replicas.contains($0.replica) }
+        let online = others.isEmpty ? [] : await onlineHosts().subtracting(copies.map(\.name))
         let running = others.filter { online.contains($0.name) }
         return .noQuorum(
             voters: others.map(\.name), online: online,
@@ -148,8 +151,9 @@ extension ReturnedHost {
 }
 
 extension ClusterFacts {
-    fileprivate func rollbackProblem(of name: String) -> Problem {
-        let others = list.filter { $0.name != name }
+    /// - Parameter copies: the replica numbers of all members that are known to be old copies.
+    fileprivate func rollbackProblem(of name: String, among copies: Set<UInt64> = []) -> Problem {
+        let others = list.filter { $0.name != name && !copies.contains($0.replica) }
         let hasMajority = others.count(where: \.isVoter) > list.count(where: \.isVoter) / 2
         let survivor = others.first { $0.kind == .full }?.name ?? name
         return .hostRolledBack(name, survivor: hasMajority ? nil : survivor)

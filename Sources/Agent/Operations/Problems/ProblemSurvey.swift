@@ -74,8 +74,10 @@ package struct ProblemSurvey: Sendable {
     func overview(thrift: Int = 2) async -> Overview {
         let now = store.clock()
         let view = await stateView(parts.current)
+        let listed = cluster?.configuration.nameserver.transfer.secondaries ?? []
+        let secondaries = Set(listed.map { "\($0.address)" })
         let (facts, signing) = await store.read {
-            (ClusterFacts($0), SigningHealth($0, nowSeconds: now))
+            (ClusterFacts($0), SigningHealth($0, secondaries: secondaries, nowSeconds: now))
         }
         parts.mute(await store.read(\.mutes), on: cluster?.nodeName ?? peers.host)
         async let providers = setLeadersProblems(view, facts, nowSeconds: now)
@@ -269,10 +271,15 @@ package struct ProblemSurvey: Sendable {
         let isSettled = lead.leader != nil && .now > lead.since + Self.reportTimeout
         let node = cluster?.identity.node
         let now = store.clock()
-        return await store.read { state in
-            StateView(
-                state, parts.providers,
-                clockOffset: state.clockOffset(of: node, atSeconds: now, isCurrent: isSettled))
+        func offset(isCurrent: Bool) async -> Int64 {
+            await store.read { $0.clockOffset(of: node, atSeconds: now, isCurrent: isCurrent) }
+        }
+        var seconds = await offset(isCurrent: isSettled)
+        // A host that hears the leader but takes no changes knows only old times of the others.
+        if seconds > 0 {
+            seconds = await offset(isCurrent: store.stateStore.isCurrent(within: .seconds(1)))
+        }
+        return await store.read { [seconds] in StateView($0, parts.providers, clockOffset: seconds)
         }
     }
 }

@@ -3,6 +3,7 @@ import Control
 import ControlServing
 import Inventory
 import Problems
+import Records
 import Signing
 import StateStorage
 import ZonePublishing
@@ -83,7 +84,11 @@ struct SigningOperations: Sendable {
 
     /// Throws if new keys would replace a secondary's copy, whose keys the parent may name.
     private func requireNoSignedCopy(of apex: DomainName) async throws(ControlError) {
-        let secondary = await store.read { $0.transferVerdicts.held(among: $0.zones)[apex] }
+        let secondary = await store.read { state in
+            let held = CopyRules(of: apex, among: state.zones, state.transferVerdicts).held
+            return held.filter(\.value.isSigned).keys.min()
+                ?? state.transferVerdicts.held(among: state.zones)[apex]
+        }
         guard let secondary else { return }
         throw .conflict(
             "secondary \(secondary) has a copy of \(apex) that other keys have signed",
@@ -246,18 +251,23 @@ struct SigningOperations: Sendable {
         return answer
     }
 
-    /// Lets secondaries replace their signed copies of a zone that is unsigned here.
+    /// Lets a zone replace the copies at secondaries that this cluster did not make.
     func allowUnsigned(_ name: String) async throws(ControlError) -> SigningListAnswer {
         try await store.catchUp()
         let apex = try await zone(called: name)
-        guard await store.read({ !$0.zones.isServedSigned(apex) }) else {
+        let (isSigned, held) = await store.read { state in
+            let rules = CopyRules(of: apex, among: state.zones, state.transferVerdicts)
+            return (state.zones.isServedSigned(apex), rules.held.values.map(\.serial))
+        }
+        guard !isSigned || !held.isEmpty else {
             throw .conflict(
                 "\(apex) is signed, and secondaries get it so",
                 remedy: "to stop signing it, run pipamctl zone dnssec disable \(apex)")
         }
-        try await store.propose([
-            .settleTransfers(TransferVerdicts(allowing: [apex]), isApproval: true)
-        ])
+        // A secondary copies only a later serial than its own.
+        let raising = held.map { Command.Body.restoreState(Restoration(serials: [apex: $0])) }
+        try await store.propose(
+            [.settleTransfers(TransferVerdicts(allowing: [apex]), isApproval: true)] + raising)
         return try await list(of: nil)
     }
 }

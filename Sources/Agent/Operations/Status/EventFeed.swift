@@ -274,8 +274,8 @@ extension Command.Body {
             "\(publication.apex) signed at serial \(publication.serial)"
         case .unsignZone(let apex, _): "\(apex) is no longer signed"
         case .settleTransfers(let verdicts, let isApproval):
-            (isApproval ? "secondaries may copy " : "secondaries asked for the keys of ")
-                + Wording.count(verdicts.byZone.count, "unsigned zone")
+            (isApproval ? "secondaries may copy " : "secondaries asked for their copies of ")
+                + Wording.count(verdicts.byZone.count + verdicts.lineages.count, "zone")
         default: ""
         }
     }

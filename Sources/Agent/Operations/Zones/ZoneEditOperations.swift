@@ -33,9 +33,24 @@ struct ZoneEditOperations: Sendable {
         var answer = try await editor.run(request) { request, state throws(ControlError) in
             try ImportPlan(file, request, state).planned(file, request)
         }
+        if !request.dryRun, answer.outcome != .refused { try await continueCopies(of: file) }
         answer.findings = answer.findings.map(file.report.placed)
         answer.tables = file.isList ? file.report.tables : nil
         return answer
+    }
+
+    /// Lets the zone replace the secondaries' copies that are no newer than an imported file.
+    private func continueCopies(of file: ZoneFileContent) async throws(ControlError) {
+        guard let serial = file.serial else { return }
+        let range = ZoneLineage.Serials(first: nil, last: serial)
+        let apex = file.apex
+        let isNew = await store.read {
+            $0.rules.knowsOwnCopies
+                && $0.transferVerdicts.lineages[apex]?.continued.contains(range) != true
+        }
+        guard isNew else { return }
+        let verdicts = TransferVerdicts(lineages: [apex: ZoneLineage(continued: [range])])
+        try await store.propose([.settleTransfers(verdicts, isApproval: false)])
     }
 
     func add(_ request: ZoneAddRequest) async throws(ControlError) -> RecordChangeAnswer {

@@ -6,19 +6,18 @@ import Threads
 
 /// `pipam reset`: puts this host's state aside, and starts its agent under a new identity.
 package struct HostReset {
-    /// Longer than the unit may take to start.
-    private static let unitTimeout = Duration.seconds(180)
     /// How long the agent gets to make a backup of the old state.
     private static let backupTimeout = Duration.seconds(20)
 
     private let configuration: Configuration
     private let files: EnrolmentReset
-    private let plan: ResetPlan
-    private let members: [MemberRoster.Entry]
+    private let isAlone: Bool
+    private let areOthersLost: Bool
+    /// `nil` if an earlier reset was interrupted, which this one finishes.
+    private var plan: ResetPlan?
     /// The host has had the cluster's state, and has not just waited to join.
     private let hasState: Bool
-    /// `nil` unless systemd runs the agent of this configuration.
-    private let systemctl: ChildProgram?
+    private let unit: AgentUnit?
 
     /// Asks the other members, and changes nothing. Throws if the reset is refused.
     package init(
@@ -26,30 +25,33 @@ package struct HostReset {
     ) async throws {
         let loaded = try ConfigurationFile.load(
             path: path, environment: environment, for: .enrolment)
-        let now = Int64(WallClock.nowSeconds())
         configuration = loaded.configuration
-        files = try EnrolmentReset(configuration, nowSeconds: now)
+        (self.isAlone, self.areOthersLost) = (isAlone, areOthersLost)
+        files = try EnrolmentReset(configuration, nowSeconds: Self.now)
         let node = files.identity?.node
         hasState =
             FileContent.exists("\(files.data.path)/log")
             && MemberRoster.read(in: files.data)?.members.contains { (node ?? $0.node) == $0.node }
                 != false
-        let survey = await ResetSurvey(files, configuration, nowSeconds: now)
-        plan = try ResetPlan(survey, isAlone: isAlone, areOthersLost: areOthersLost)
-        members = plan.outcome == .joins ? survey.contacts : []
-        let isPackaged =
-            loaded.path.hasPrefix("/etc/pipam/") && FileContent.exists("/run/systemd/system")
-        systemctl = isPackaged ? ChildProgram(named: "systemctl") : nil
-        if systemctl == nil { try checkIsStopped() }
+        unit = AgentUnit(running: loaded)
+        if files.unfinished == nil || isAlone && files.unfinished != .founding {
+            plan = try ResetPlan(await survey(), isAlone: isAlone, areOthersLost: areOthersLost)
+        }
+        try files.checkRoom()
+        if unit == nil { try checkIsStopped() }
         // A name or address that enrolment refuses must not leave the host without an identity.
         if files.place != nil {
-            _ = try Enrolment.request(configuration, options: .init(), nowSeconds: now)
+            _ = try Enrolment.request(configuration, options: .init(), nowSeconds: Self.now)
         }
     }
 
     /// What will be done, a line each.
     package var steps: [String] {
-        var lines = ["Put this host's state aside in \(files.asidePath)."]
+        var lines = unit == nil ? [] : ["Restart the agent, which interrupts DNS on this host."]
+        guard let plan else {
+            return lines + ["Finish putting this host's state aside in \(files.asidePath)."]
+        }
+        lines.append("Put this host's state aside in \(files.asidePath).")
         switch plan.outcome {
         case .joins:
             lines.append("Join the cluster as a new member, which gets the state from the others.")
@@ -61,16 +63,20 @@ package struct HostReset {
             }
             lines.append("Found a new cluster with an empty state.")
         }
-        if plan.outcome != .joins, hasState {
+        if plan.outcome != .joins || isOfOtherCluster, hasState {
             lines.append("Your own records, entries, claims and keys are then no longer served.")
         }
-        return (systemctl == nil ? [] : ["Restart the agent, which interrupts DNS on this host."])
-            + lines
+        return lines
     }
 
     /// What the owner has to do afterwards, or may want to; a line each.
     package var advice: [String] {
-        var lines = systemctl == nil ? ["Start the agent."] : []
+        var lines = unit == nil ? ["Start the agent."] : []
+        guard let plan else {
+            return lines + [
+                "If the host begins with an empty state: pipamctl restore \(backupPath)"
+            ]
+        }
         if let name = plan.leftBehind {
             lines.append("On a host of the old cluster, run: pipamctl cluster remove \(name)")
         }
@@ -93,21 +99,24 @@ package struct HostReset {
         return lines
     }
 
-    /// Whether another reset would do the same.
-    package func agrees(with other: HostReset) -> Bool { plan == other.plan }
-
-    /// Carries out the steps. After a failure the agent is started again, and the command can be
-    /// repeated.
+    /// Carries out the steps. After a failure the agent is started again. Either the host is then
+    /// as it was, or that start finishes the reset, as repeating the command does.
     package func perform() async throws {
-        try unit("stop")
+        var isStopped = false
+        func stop() throws(OperationError) {
+            isStopped = true
+            try unit?.stop()
+            try checkIsStopped()
+        }
         do {
-            try await renewIdentity()
+            if let plan { try await begin(plan, stopping: stop) } else { try stop() }
+            _ = try await Enrolment.run(configuration, .init(), nowSeconds: Self.now)
         } catch {
-            try? unit("start")
+            if isStopped { try? unit?.start() }
             throw error
         }
-        try unit("start")
-        guard systemctl != nil, plan.outcome != .joins, getsBackup else { return }
+        try unit?.start()
+        guard unit != nil, plan?.outcome != .joins, getsBackup else { return }
         let deadline = ContinuousClock.now + Self.backupTimeout
         while !FileContent.exists(backupPath) {
             guard .now < deadline else {
@@ -119,45 +128,58 @@ package struct HostReset {
         }
     }
 
-    private var joinsByToken: Bool {
-        guard files.place == nil, plan.outcome != .founds else { return false }
-        return plan.outcome == .joins || configuration.cluster.directory == .none
+    /// Asks the members again and lets the reset take effect, while no other host can do the same.
+    private func begin(
+        _ shown: ResetPlan, stopping stop: () throws(OperationError) -> Void
+    ) async throws(OperationError) {
+        try await files.withLock { shared throws(OperationError) in
+            let files = try EnrolmentReset(configuration, nowSeconds: Self.now)
+            let found = await ResetSurvey(files, configuration, nowSeconds: Self.now)
+            let plan = try ResetPlan(found, isAlone: isAlone, areOthersLost: areOthersLost)
+            guard plan.outcome == shown.outcome, plan.isBesideOthers == shown.isBesideOthers,
+                files.unfinished == self.files.unfinished,
+                files.identity?.node == self.files.identity?.node
+            else {
+                throw .refused(
+                    reason: "nothing was changed, since the cluster has changed meanwhile",
+                    remedy: "run the command again")
+            }
+            try stop()
+            // Of two hosts without a common lock, at least one now finds the other one stopped.
+            if unit != nil, !found.areAllLocked {
+                try ResetPlan.checkMajority(await survey(), areOthersLost: areOthersLost)
+            }
+            var successor = NodeIdentity.make(nowSeconds: Self.now)
+            successor.predecessor = plan.predecessor
+            try self.files.begin(
+                plan.outcome == .founds ? .founding : .reset, in: shared,
+                forgetting: plan.forgotten, successor: successor,
+                members: plan.outcome == .joins ? found.contacts : [])
+        }
     }
+
+    private static var now: Int64 { Int64(WallClock.nowSeconds()) }
+
+    private func survey() async -> ResetSurvey {
+        await ResetSurvey(files, configuration, nowSeconds: Self.now)
+    }
+
+    private var joinsByToken: Bool {
+        guard files.place == nil, plan?.outcome != .founds else { return false }
+        return plan?.outcome == .joins || configuration.cluster.directory == .none
+    }
+
+    private var isOfOtherCluster: Bool { files.identity?.cluster != files.cluster }
 
     /// Without the identity, nobody can open the log.
-    private var getsBackup: Bool { hasState && files.identity != nil }
+    private var getsBackup: Bool { hasState && files.identity != nil || files.unfinished != nil }
 
     private var backupPath: String { "\(files.asidePath)/\(FormerCluster.backupName)" }
-
-    private func renewIdentity() async throws {
-        try checkIsStopped()
-        let now = Int64(WallClock.nowSeconds())
-        try await files.perform(
-            forgetting: plan.forgotten, endsCluster: plan.outcome == .founds,
-            predecessor: plan.predecessor, members: members, nowSeconds: now)
-        guard files.place != nil || plan.outcome == .founds else { return }
-        var options = Enrolment.Options()
-        options.foundsCluster = files.place == nil
-        _ = try await Enrolment.run(configuration, options, nowSeconds: now)
-    }
 
     private func checkIsStopped() throws(OperationError) {
         guard FormerCluster.isInUse(files.data) else { return }
         throw .refused(
             reason: "an agent that systemd did not start runs on \(files.data.path)",
             remedy: "stop it, and try again")
-    }
-
-    private func unit(_ verb: String) throws(OperationError) {
-        let result: ChildProgram.Result?
-        do {
-            result = try systemctl?.execute([verb, "pipam.service"], deadline: Self.unitTimeout)
-        } catch {
-            throw .refused(reason: error.reason, remedy: error.remedy)
-        }
-        guard let result, result.status != 0 else { return }
-        throw .refused(
-            reason: "systemctl \(verb) pipam failed: \(result.errors)",
-            remedy: "see journalctl -u pipam, and run that command again")
     }
 }

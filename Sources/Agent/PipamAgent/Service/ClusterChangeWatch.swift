@@ -1,14 +1,20 @@
+import AgentStatus
 import ClusterMembership
+import ClusterState
 import ConfigurationFiles
 import Inventory
 import NodeEnrolment
+import Operations
+import Problems
 import ServiceLifecycle
 import Threads
 
 /// Ends the agent once its host has joined a Proxmox cluster that has a pipam cluster already.
-/// Otherwise two clusters would answer for one zone. See `FormerCluster` for what follows.
+/// Otherwise two clusters would answer for one zone. See `FormerCluster` for what follows. A host
+/// that stays with its fellow members reports a problem instead.
 struct ClusterChangeWatch: Service {
     let cluster: ClusterRuntime
+    let parts: PartStatus
 
     func run() async throws {
         try await cancelWhenGracefulShutdown {
@@ -19,12 +25,20 @@ struct ClusterChangeWatch: Service {
         }
     }
 
-    /// Throws if Proxmox's file system, and so the settings in it, are another cluster's.
+    /// Throws if this host has come to another cluster's file system, and so to its settings.
     func check() throws(ClusterChanged) {
+        let configuration = cluster.configuration
         guard let own = cluster.current?.cluster,
-            let named = FormerCluster.named(for: cluster.configuration), named != own
-        else { return }
-        throw ClusterChanged(cluster: named)
+            let named = FormerCluster.named(for: configuration), named != own,
+            let place = ClusterDirectory.configured(configuration.cluster.directory)
+        else {
+            parts.set([], of: .sharedDirectory)
+            return
+        }
+        guard let data = try? DataDirectory.open(configuration.dataDirectory),
+            FormerCluster.stays(cluster.identity.node, in: data, at: place)
+        else { throw ClusterChanged(cluster: named) }
+        parts.set([.twoClusters(directory: place.path, of: "\(named)")], of: .sharedDirectory)
     }
 }
 

@@ -16,13 +16,15 @@ import Threads
 import Zones
 
 /// Makes a backup of each state that was put aside. After a merge into a Proxmox cluster it also
-/// lists the records that people had added there. A notice names the list until it is removed.
+/// lists the records that people had added there. A notice names the list until it is removed. The
+/// copies that such a state gave to secondaries count as the present cluster's.
 struct FormerRecords {
     private static let listName = "records.txt"
     /// The time between two checks whether the lists are still there.
     private static let interval = Duration.seconds(5)
 
     let dataDirectory: String
+    let stateStore: StateStore
     let parts: PartStatus
     let logger: Logger
 
@@ -30,9 +32,11 @@ struct FormerRecords {
         let root = "\(dataDirectory)/\(FormerCluster.folder)"
         let folders = (FolderListing.names(in: root) ?? []).map { "\(root)/\($0)" }
         var notices: [(path: String, problem: Problem)] = []
+        var continuations: [[Command.Body]] = []
         for folder in folders where !FileContent.exists("\(folder)/\(FormerCluster.backupName)") {
             do {
-                try await save(folder)
+                guard let state = try await save(folder) else { continue }
+                continuations.append(Self.continuation(of: state))
             } catch {
                 logger.warning("cannot make a backup of the former cluster: \(error)")
                 // `pipam reset` is also the remedy for a log that cannot be read.
@@ -42,17 +46,46 @@ struct FormerRecords {
         }
         notices += folders.compactMap(Self.notice)
         parts.set(notices.map(\.problem), of: .formerCluster)
+        let proposals = continuations
+        async let continued: Void = continueCopies(by: proposals)
         while !Task.isCancelled, !notices.isEmpty {
             await Task.pause(untilBeat: Self.interval)
             notices.removeAll { !FileContent.exists($0.path) }
             parts.set(notices.map(\.problem), of: .formerCluster)
         }
+        await continued
+    }
+
+    /// The commands with which the zones replace the copies that a former state has made.
+    private static func continuation(of former: ReplicatedState) -> [Command.Body] {
+        let lineages = former.transferVerdicts.continuation(of: former.zones, at: former.level)
+        return [
+            .restoreState(Restoration(serials: former.zones.zones.mapValues(\.serial))),
+            .settleTransfers(lineages, isApproval: false),
+        ]
+    }
+
+    /// Proposes these once the cluster can follow them. If the agent ends before, those copies
+    /// wait for an approval.
+    private func continueCopies(by proposals: [[Command.Body]]) async {
+        var rest = proposals
+        while !Task.isCancelled, let commands = rest.last {
+            if await stateStore.wait(within: Self.interval, until: { $0.rules.knowsOwnCopies }),
+                (try? await stateStore.propose(commands, atSeconds: WallClock.nowSeconds())) != nil
+            {
+                rest.removeLast()
+            } else {
+                await Task.pause(for: .seconds(1))
+            }
+        }
     }
 
     /// Writes the record list and a backup of the former cluster in `folder`. The backup comes
     /// last, since its presence marks the folder as done.
-    private func save(_ folder: String) async throws {
-        guard let former = try await FormerState.read(in: folder, logger: .silent) else { return }
+    private func save(_ folder: String) async throws -> ReplicatedState? {
+        guard let former = try await FormerState.read(in: folder, logger: .silent) else {
+            return nil
+        }
         let directory = try DataDirectory.open(folder)
         let lines = former.state.zones.statics.sets.sorted { $0.key < $1.key }.flatMap { key, set in
             set.presentations.map { "\(key.owner) \(set.ttlSeconds) IN \(key.type) \($0)\n" }
@@ -72,6 +105,7 @@ struct FormerRecords {
             ], reader: nil, holdsKeys: !former.state.zones.signed.isEmpty)
         try directory.replace(FormerCluster.backupName, with: Array(text.utf8))
         logger.notice("made a backup of the former cluster", metadata: ["folder": "\(folder)"])
+        return former.state
     }
 
     private static func notice(_ folder: String) -> (path: String, problem: Problem)? {

@@ -39,12 +39,15 @@ package struct SigningHealth: Sendable {
     var spreads: [UInt64: SecretHolders] = [:]
     /// The delegations in our zones whose DS records fit no key, sorted by name.
     let brokenDelegations: [OwnDelegation]
-    /// The unsigned zones that secondaries do not get, each with the one that has it signed.
-    let signedCopies: [DomainName: String]
-    let catalog: DomainName?
+    /// The copies at secondaries that are not replaced, sorted by zone.
+    let foreignCopies: [ForeignCopy]
 
     /// Collects the status of all signed zones.
-    package init(_ state: borrowing ReplicatedState, nowSeconds: UInt64) {
+    ///
+    /// - Parameter secondaries: the addresses of those in this host's settings, with their ports.
+    package init(
+        _ state: borrowing ReplicatedState, secondaries: Set<String> = [], nowSeconds: UInt64
+    ) {
         // Copied first: a borrowed value's members crash the optimising compiler (Swift 6.3.1).
         let set = state.zones
         var zones: [Zone] = []
@@ -53,10 +56,8 @@ package struct SigningHealth: Sendable {
         }
         self.zones = zones
         brokenDelegations = OwnDelegation.broken(in: set)
-        catalog = set.catalog
         let verdicts = state.transferVerdicts
-        // A zone that is being signed gets to secondaries as soon as that is done.
-        signedCopies = verdicts.held(among: set).filter { set.signed[$0.key] == nil }
+        foreignCopies = ForeignCopy.all(among: set, verdicts, listed: secondaries)
         for id in zones.reduce(into: Set<UInt64>(), { $0.formUnion($1.secrets) }) {
             spreads[id] = SecretHolders(state, id: id)
         }

@@ -18,6 +18,8 @@ package final class Replica<Log: ReplicaLog> {
     /// ignores a snapshot without itself, and without new entries no other snapshot would become
     /// due. The host writes one as soon as everything committed is applied.
     package private(set) var wantsSnapshot = false
+    /// For how many ticks the leader has sent nothing.
+    private var silentTicks: UInt64 = 0
     /// What the log held when it was opened.
     package let restored: LogContents
 
@@ -46,7 +48,10 @@ package final class Replica<Log: ReplicaLog> {
     }
 
     /// Advances Raft's election and heartbeat timers by one tick.
-    package func tick() throws(ConsensusError) { try engine.tick() }
+    package func tick() throws(ConsensusError) {
+        silentTicks += 1
+        try engine.tick()
+    }
 
     /// Hands the engine a message. `sender` is the replica in the connection's certificate: a
     /// message from any other is refused. A snapshot's message has to come by `stepSnapshot`.
@@ -64,7 +69,7 @@ package final class Replica<Log: ReplicaLog> {
     ) throws(ConsensusError) {
         switch try engine.step(message, from: sender, isSnapshot: isSnapshot) {
         case .done, .dropped:
-            return
+            if sender == lead.leader { silentTicks = 0 }
         case .malformed:
             throw .messageRefused(from: sender, reason: "not a message")
         case .refused:
@@ -172,6 +177,7 @@ package final class Replica<Log: ReplicaLog> {
         }
         let now = Lead(role: ready.role, leader: ready.leader, term: ready.term)
         let changesLead = now != lead
+        if changesLead { silentTicks = 0 }
         lead = now
         let changesConfiguration = trackMembership(committed) || ready.snapshot != nil
         return Progress(
@@ -201,7 +207,15 @@ package final class Replica<Log: ReplicaLog> {
     }
 
     /// Returns the current Raft status: role, term, leader, indexes and members.
-    package func status() throws(ConsensusError) -> ReplicaStatus { try engine.status() }
+    ///
+    /// The engine forgets a leader only when it begins an election, which a learner never does. So
+    /// a learner reports none after the longest time that a voter would wait.
+    package func status() throws(ConsensusError) -> ReplicaStatus {
+        let status = try engine.status()
+        let isSilent = silentTicks >= 2 * UInt64(settings.electionTicks)
+        let isLearner = status.role == .follower && !status.configuration.voters.contains(status.id)
+        return isSilent && isLearner ? status.withoutLead : status
+    }
 
     /// The commands in the log after an index, whether they are known to be committed or not.
     package func commands(after index: UInt64) throws(ConsensusError) -> [StoredCommand] {

@@ -96,7 +96,8 @@ extension Command.Body {
                 try FieldReading.name(message.apex, "unsign_zone.apex"), base: message.base)
         case .settleTransfers(let message):
             self = .settleTransfers(
-                try TransferVerdicts(message.verdicts), isApproval: message.isApproval)
+                try TransferVerdicts(message.verdicts, message.lineages),
+                isApproval: message.isApproval)
         case .keepSecret(let message): self = .keepSecret(SecretOffer(message))
         case .shareSecret(let message): self = .shareSecret(SecretOffer(message))
         case .oweGuests, .recordGuests, .hideGuest, .restoreState, .reportLinks, .keepMarks,
@@ -234,6 +235,7 @@ extension Command.Body {
             return .settleTransfers(
                 .with {
                     $0.verdicts = verdicts.messages
+                    $0.lineages = verdicts.lineageMessages
                     $0.isApproval = isApproval
                 })
         case .keepSecret(let offer):

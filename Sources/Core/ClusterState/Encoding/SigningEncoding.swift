@@ -187,22 +187,3 @@ extension CacheHorizon {
         }.sorted { $0.tags.lexicographicallyPrecedes($1.tags) }
     }
 }
-
-extension TransferVerdicts {
-    init(_ messages: [MessageTransferVerdict]) throws(ClusterStateError) {
-        self.init()
-        for message in messages {
-            let apex = try FieldReading.name(message.apex, "transfer_verdict.apex")
-            byZone[apex] = message.hasSignedAt ? .held(secondary: message.signedAt) : .allowed
-        }
-    }
-
-    var messages: [MessageTransferVerdict] {
-        byZone.sorted { $0.key < $1.key }.map { apex, verdict in
-            .with {
-                $0.apex = apex.description
-                if case .held(let secondary) = verdict { $0.signedAt = secondary }
-            }
-        }
-    }
-}

@@ -23,7 +23,7 @@ extension Command.Body {
         case .changeSDN: Level.v040
         case .reportDevices(let report): report.level
         case .reportResolver: Level.v060
-        case .settleTransfers: Level.v080
+        case .settleTransfers(let verdicts, _): verdicts.lineages.isEmpty ? Level.v080 : Level.v090
         case .changeNetwork(let change): change.new?.level ?? Level.v040
         case .claim(let request): request.level
         case .settleClaim(let settlement): settlement.key.level

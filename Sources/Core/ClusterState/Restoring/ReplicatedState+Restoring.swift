@@ -138,8 +138,20 @@ extension ReplicatedState {
             _ = configure(pending.settings, ConfigureTerms())
         }
         markEverythingPending(after: present)
-        if rules.guardsSignedCopies { transferVerdicts = present.transferVerdicts.restoring(zones) }
-        return zones.succeed(present.zones, atSeconds: clockSeconds)
+        let changes = zones.succeed(present.zones, atSeconds: clockSeconds)
+        continueCopies(after: present)
+        return changes
+    }
+
+    /// Lets the restored zones replace the copies that either cluster has given to secondaries.
+    private mutating func continueCopies(after present: ReplicatedState) {
+        let saved = transferVerdicts
+        if rules.knowsOwnCopies {
+            transferVerdicts = present.transferVerdicts
+            transferVerdicts.resume(from: saved, after: present.zones, among: zones)
+        } else if rules.guardsSignedCopies {
+            transferVerdicts = present.transferVerdicts.restoring(zones)
+        }
     }
 
     /// Carries the running cluster's members, Raft position, secrets and hosts over into the

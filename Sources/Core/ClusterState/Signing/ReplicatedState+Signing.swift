@@ -7,6 +7,7 @@ extension ReplicatedState {
         if let refusal = objection(to: order.apex, base: order.base) { return .refused(refusal) }
         if let flaw = order.objection { return .refused(.unusableSigning(flaw)) }
         zones.sign(order.apex, order.policy, by: order.keys)
+        transferVerdicts.forgetSigners(of: order.apex)
         return .done
     }
 
@@ -16,7 +17,7 @@ extension ReplicatedState {
         guard zones.signed[apex] != nil else {
             return (.refused(.notSigned(apex)), [])
         }
-        if rules.guardsSignedCopies, zones.isServedSigned(apex) {
+        if rules.guardsSignedCopies, !rules.knowsOwnCopies, zones.isServedSigned(apex) {
             transferVerdicts.byZone[apex] = .allowed
         }
         return (.done, zones.unsign(apex, atSeconds: clockSeconds))

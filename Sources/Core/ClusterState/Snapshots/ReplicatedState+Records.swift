@@ -48,6 +48,7 @@ extension ReplicatedState {
         message.isResolverStepDismissed = resolvers.isStepDismissed
         message.orphanedAliases = orphanedAliases.map(\.message)
         message.transferVerdicts = transferVerdicts.messages
+        message.zoneLineages = transferVerdicts.lineageMessages
         message.removedKeys = removedKeys.messages
         message.awaitedProviders = awaitedProviders.sorted()
         message.orderOffset = orderOffset
@@ -138,7 +139,7 @@ extension ReplicatedState {
         for orphans in header.orphanedAliases {
             orphanedAliases.append(try OrphanedAliases(orphans))
         }
-        transferVerdicts = try TransferVerdicts(header.transferVerdicts)
+        transferVerdicts = try TransferVerdicts(header.transferVerdicts, header.zoneLineages)
         removedKeys = RemovedKeys(header.removedKeys)
         awaitedProviders = Set(header.awaitedProviders)
         orderOffset = header.orderOffset

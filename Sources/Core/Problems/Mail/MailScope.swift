@@ -25,7 +25,7 @@ extension ProblemCode {
         .settingsWaiting, .joinWaiting, .zoneDisputed, .zoneDiffersElsewhere, .proxmoxNoQuorum,
         .noDomain, .providerAbandoned, .zoneBrake, .keyWaitsForParent, .signaturesEnding,
         .keysOnTooFewHosts, .networkNotApplied, .networkDrift, .addressInUseTwice, .tokenMissing,
-        .publishingPaused, .dsMismatch, .secondaryHasSignedCopy,
+        .publishingPaused, .dsMismatch, .secondaryHasSignedCopy, .secondaryHasOtherCopy,
 
         .addressContested, .guestsNotBack, .guestAddressSilent, .networkUnmapped, .guestNoAgent,
         .guestAgentNotRunning, .guestLocked, .guestNoAddress, .guestNoUsableName, .guestNameTaken,

@@ -168,7 +168,7 @@ extension TransferHandler.Reply {
             guard octets.count <= room.count else { return nil }
             room.copyBytes(from: octets)
             return octets.count
-        case .transfer:
+        case .transfer, .undecided:
             preconditionFailure("a transfer over UDP")
         }
     }

@@ -32,9 +32,13 @@ final class StreamHandler: ChannelInboundHandler {
     private let onHandshake: ((Bool) -> Void)?
     /// The transfer that is being sent; later queries wait.
     private var transfer: Transfer?
-    /// An update waits for its answer; later queries wait too, and nothing is read.
-    private var isUpdating = false
-    private var link: UpdateLink?
+    /// An update waits for its answer, or a transfer for its verdict. Later queries wait too, and
+    /// nothing is read.
+    private var isWaiting = false
+    /// Keeps what it waits for from a connection that has closed.
+    private var cutLink: (() -> Void)?
+    /// It outlasts the connection, since what it finds out counts for the next request.
+    private var judging: Task<Void, Never>?
 
     /// `responder` belongs to the connection's event loop.
     ///
@@ -65,8 +69,8 @@ final class StreamHandler: ChannelInboundHandler {
     func channelInactive(context: ChannelHandlerContext) {
         clock?.cancel()
         transfer = nil
-        link?.cut()
-        link = nil
+        cutLink?()
+        cutLink = nil
         if client.shown == nil { onHandshake?(false) }
         context.fireChannelInactive()
     }
@@ -123,7 +127,7 @@ final class StreamHandler: ChannelInboundHandler {
         isAnswering = true
         defer { isAnswering = false }
         var messages = 0
-        while context.channel.isWritable, !isUpdating, messages < Self.messagesPerTurn {
+        while context.channel.isWritable, !isWaiting, messages < Self.messagesPerTurn {
             if let transfer {
                 messages += 1
                 send(transfer, context)
@@ -136,7 +140,7 @@ final class StreamHandler: ChannelInboundHandler {
             if !context.channel.isWritable { context.flush() }
         }
         context.flush()
-        guard context.channel.isWritable, !isUpdating else { return }
+        guard context.channel.isWritable, !isWaiting else { return }
         // Queries behind a transfer may have come with its request, and nothing more comes then.
         guard transfer == nil, messages < Self.messagesPerTurn else { return goOn(context) }
         if isEnding {
@@ -155,10 +159,23 @@ final class StreamHandler: ChannelInboundHandler {
         }
     }
 
-    private func answer(_ query: ByteBuffer, _ context: ChannelHandlerContext) {
-        switch responder.answer(query, from: client, allocator: context.channel.allocator) {
+    private func answer(
+        _ query: ByteBuffer, isAdmitted: Bool? = nil, _ context: ChannelHandlerContext
+    ) {
+        let allocator = context.channel.allocator
+        switch responder.answer(query, from: client, isAdmitted: isAdmitted, allocator: allocator) {
         case .nothing: break
-        case .update(let update): wait(for: update, context)
+        case .undecided(let request, let judge):
+            let link = wait(context) { [self] (isAdmitted: Bool) in
+                answer(query, isAdmitted: isAdmitted, context)
+            }
+            judging = Task { link.deliver(await judge.admits(request)) }
+        case .update(let update):
+            let link = wait(context) { [self] (answer: [UInt8]) in
+                let framed = StreamResponder.framed(answer, allocator)
+                context.write(wrapOutboundOut(framed), promise: nil)
+            }
+            responder.updates.put(update) { link.deliver($0) }
         case .message(let answer): context.write(wrapOutboundOut(answer), promise: nil)
         case .transfer(let transfer):
             self.transfer = transfer
@@ -168,18 +185,19 @@ final class StreamHandler: ChannelInboundHandler {
         }
     }
 
-    /// Queues a dynamic update, and pauses this connection's queries until it is answered.
-    private func wait(for update: UpdateQueue.Admitted, _ context: ChannelHandlerContext) {
-        isUpdating = true
-        let link = UpdateLink(context.eventLoop) { [self] answer in
-            isUpdating = false
+    /// Pauses this connection's queries until the link delivers a value, which `receive` gets.
+    private func wait<Value: Sendable>(
+        _ context: ChannelHandlerContext, receive: @escaping (Value) -> Void
+    ) -> ConnectionLink<Value> {
+        isWaiting = true
+        let link = ConnectionLink<Value>(context.eventLoop) { [self] value in
+            isWaiting = false
             lastQuery = .now()
-            let framed = StreamResponder.framed(answer, context.channel.allocator)
-            context.write(wrapOutboundOut(framed), promise: nil)
+            receive(value)
             answerPending(context)
         }
-        self.link = link
-        responder.updates.put(update) { link.deliver($0) }
+        cutLink = link.cut
+        return link
     }
 
     /// Writes the next message of a zone transfer, or ends the transfer. Progress restarts the idle
@@ -235,7 +253,7 @@ final class StreamHandler: ChannelInboundHandler {
     /// the transfer's deadline has passed, and otherwise sets itself again.
     private func wind(_ context: ChannelHandlerContext, for wait: TimeAmount) {
         clock = context.eventLoop.assumeIsolated().scheduleTask(in: wait) { [self] in
-            if isUpdating { lastQuery = .now() }
+            if isWaiting { lastQuery = .now() }
             let end = min(lastQuery + timeout, transfer?.deadline ?? .distantFuture)
             let rest = end - .now()
             if rest <= .nanoseconds(0) {

@@ -12,6 +12,7 @@ final class StreamResponder {
         case message(ByteBuffer)
         case transfer(Transfer)
         case update(UpdateQueue.Admitted)
+        case undecided(CopyRequest, any CopyJudge)
     }
 
     /// The client of a connection.
@@ -54,13 +55,15 @@ final class StreamResponder {
         room.deallocate()
     }
 
+    /// - Parameter isAdmitted: the verdict on a request that was `undecided`.
     func answer(
-        _ query: ByteBuffer, from client: Client, allocator: ByteBufferAllocator
+        _ query: ByteBuffer, from client: Client, isAdmitted: Bool? = nil,
+        allocator: ByteBufferAllocator
     ) -> Reply {
         let arrivedAt = tap?.now() ?? 0
         reader.refresh()
         let snapshot = reader.snapshot
-        let reply = answer(query, from: client, of: snapshot, allocator)
+        let reply = answer(query, from: client, isAdmitted, of: snapshot, allocator)
         if let tap {
             tap.record(
                 query, reply, of: client, over: transport, arrivedAt: arrivedAt, in: snapshot)
@@ -69,13 +72,13 @@ final class StreamResponder {
     }
 
     private func answer(
-        _ query: ByteBuffer, from client: Client, of snapshot: TableSnapshot,
+        _ query: ByteBuffer, from client: Client, _ isAdmitted: Bool?, of snapshot: TableSnapshot,
         _ allocator: ByteBufferAllocator
     ) -> Reply {
         query.withUnsafeReadableBytes { octets in
             let query = octets.bindMemory(to: UInt8.self).span
             if TransferRequest.mayConcern(query),
-                let reply = reply(to: query, from: client, of: snapshot, allocator)
+                let reply = reply(to: query, from: client, isAdmitted, of: snapshot, allocator)
             {
                 return reply
             }
@@ -89,12 +92,12 @@ final class StreamResponder {
 
     /// Handles zone transfers and TSIG-signed requests; `nil` for any other message.
     private func reply(
-        to query: Span<UInt8>, from client: Client, of snapshot: TableSnapshot,
+        to query: Span<UInt8>, from client: Client, _ isAdmitted: Bool?, of snapshot: TableSnapshot,
         _ allocator: ByteBufferAllocator
     ) -> Reply? {
         let reply = transfers.reply(
             to: query, from: IPAddress(client.address), over: transport, shown: client.shown,
-            of: snapshot
+            isAdmitted: isAdmitted, of: snapshot
         ) { query, room, trailerOctets in
             responder.trailerOctets = trailerOctets
             defer { responder.trailerOctets = 0 }
@@ -108,6 +111,7 @@ final class StreamResponder {
         case .message(let octets): return .message(Self.framed(octets, allocator))
         case .transfer(let transfer): return .transfer(transfer)
         case .update(let update): return .update(update)
+        case .undecided(let request, let judge): return .undecided(request, judge)
         }
     }
 
@@ -134,6 +138,7 @@ extension DnstapRecorder {
             serverPort: client.serverPort, transport: transport)
         query.withUnsafeReadableBytes { query in
             switch reply {
+            case .undecided: break
             case .nothing, .transfer, .update:
                 record(query, nil, of: peer, arrivedAt: arrivedAt, in: snapshot)
             case .message(let framed):

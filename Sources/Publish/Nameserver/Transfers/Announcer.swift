@@ -12,12 +12,11 @@ struct Announcer {
     private var listener: Listener?
     /// Zones whose content is in doubt.
     private var withheld: Set<DomainName> = []
-    private var offered = TransferOffer.all(except: [])
+    /// The secondaries that do not get a zone, since they have a foreign copy of it.
+    private(set) var held: [DomainName: Set<String>] = [:]
 
     /// Whether the listener is not told of a zone, as if it did not exist.
-    func isWithheld(_ apex: DomainName) -> Bool {
-        withheld.contains(apex) || !offered.includes(apex)
-    }
+    func isWithheld(_ apex: DomainName) -> Bool { withheld.contains(apex) }
 
     /// Sets the listener, and reports the SOA sets of all zones that are not withheld.
     mutating func begin(_ listener: @escaping Listener) {
@@ -25,18 +24,19 @@ struct Announcer {
         listener(authorities.filter { !isWithheld($0.key) }.mapValues(\.self))
     }
 
-    /// Replaces the set of zones that are withheld even if they are offered.
+    /// Replaces the set of zones that are withheld.
     mutating func withhold(_ apexes: Set<DomainName>) {
         let former = self
         withheld = apexes
         announceDifferences(from: former)
     }
 
-    /// Replaces the offer. The zones that it leaves out are withheld.
-    mutating func offer(_ offer: TransferOffer) {
-        let former = self
-        offered = offer
-        announceDifferences(from: former)
+    /// Replaces `held`, and reports the zones again that a secondary may now copy.
+    mutating func hold(_ new: [DomainName: Set<String>]) {
+        let released = held.filter { !$1.isSubset(of: new[$0] ?? []) && !isWithheld($0) }
+        held = new
+        let announced = authorities.filter { released[$0.key] != nil }
+        if !announced.isEmpty { listener?(announced.mapValues(\.self)) }
     }
 
     /// Reports newly withheld zones as gone, and released ones with their SOA.

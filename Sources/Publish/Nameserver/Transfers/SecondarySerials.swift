@@ -54,6 +54,8 @@ struct SerialReply: ApexReply, Equatable {
     let id: UInt16
     let zone: DomainName
     let holding: Holding
+    /// `false` for a serial from a resolver's cache.
+    private(set) var isOwn = true
 
     /// The zone's serial; `nil` if the server gave none.
     var serial: SerialNumber? {
@@ -77,6 +79,7 @@ struct SerialReply: ApexReply, Equatable {
         // An answer that counts a record and has no SOA record is malformed.
         guard let serial = Self.serial(octets, at: head.endOffset) else { return nil }
         holding = .serial(serial)
+        isOwn = head.isAuthoritative
     }
 
     /// The serial of the SOA record that begins at an offset (RFC 1035 section 3.3.13).

@@ -45,10 +45,13 @@ struct SecondaryWatch {
 
     /// Records a secondary's answer, and returns whether it should be notified again.
     mutating func answered(
-        _ holding: SerialReply.Holding, of apex: DomainName, by secondary: Int, now: Int64
+        _ holding: SerialReply.Holding, of apex: DomainName, by secondary: Int,
+        signsItself: Bool = false, now: Int64
     ) -> ZoneCopy.Reminder? {
         var reminder: ZoneCopy.Reminder?
-        update(apex, at: secondary) { reminder = $0.answered(holding, now: now) }
+        update(apex, at: secondary) {
+            reminder = $0.answered(holding, signsItself: signsItself, now: now)
+        }
         return reminder
     }
 

@@ -19,6 +19,8 @@ final class TransferHandler {
         case transfer(Transfer)
         /// The answer comes when the update was carried out.
         case update(UpdateQueue.Admitted)
+        /// The request has to be repeated with the judge's verdict.
+        case undecided(CopyRequest, any CopyJudge)
     }
 
     /// Writes the answer to a query, stripped of its TSIG record, into a buffer. Returns the
@@ -48,9 +50,12 @@ final class TransferHandler {
 
     /// Handles a zone transfer request, or a TSIG-signed query or update. Returns `nil` for any
     /// other message, which the caller answers as usual.
+    ///
+    /// - Parameter isAdmitted: the verdict of the `CopyJudge`; `nil` if it was not asked.
     func reply(
         to message: Span<UInt8>, from client: IPAddress?, over transport: Transport,
-        shown: SecurePeer? = nil, of snapshot: TableSnapshot, answering: Answering
+        shown: SecurePeer? = nil, isAdmitted: Bool? = nil, of snapshot: TableSnapshot,
+        answering: Answering
     ) -> Reply? {
         var canonical = question.mutableSpan
         let inbound = QueryReader.read(message, name: &canonical)
@@ -88,7 +93,7 @@ final class TransferHandler {
                 query: query, frame: frame, client: client, session: session,
                 transport: transport, shown: shown,
                 serial: TransferRequest.serial(message, of: query).map { SerialNumber($0) })
-            return reply(to: request, of: snapshot)
+            return reply(to: request, isAdmitted: isAdmitted, of: snapshot)
         }
         guard let session else { return nil }
         return signedAnswer(to: message, query, frame, session, over: transport, answering)
@@ -159,7 +164,8 @@ extension TransferHandler {
 // MARK: - Transfers
 
 extension TransferHandler {
-    private func reply(to request: Request, of snapshot: TableSnapshot) -> Reply {
+    private func reply(to request: Request, isAdmitted: Bool?, of snapshot: TableSnapshot) -> Reply
+    {
         let objection = admission.objection(
             to: request.client, key: request.session?.key, shown: request.shown,
             isGranted: isGranted(request))
@@ -172,7 +178,18 @@ extension TransferHandler {
             return refuse(request, .notAuthorized)
         }
         // SERVFAIL has secondaries keep their copy, and ask the other members.
-        guard !store.isWithheld(apex) else { return refuse(request, .serverFailure) }
+        guard !store.isWithheld(apex), isAdmitted != false else {
+            return refuse(request, .serverFailure)
+        }
+        // A client that may update the zone only reads it.
+        if isAdmitted == nil, request.transport.isStream, !isGranted(request),
+            let judge = store.judge
+        {
+            let senders = admission.settings.senders(
+                of: apex, from: request.client, key: request.session?.key.name)
+            return .undecided(
+                CopyRequest(zone: apex, secondaries: senders, serial: request.serial), judge)
+        }
         guard request.isIncremental else {
             let walk = ZoneWalk(zone: zone, of: snapshot.view)
             return transfer(.zone(walk), of: apex, request, snapshot)

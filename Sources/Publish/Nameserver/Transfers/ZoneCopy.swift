@@ -72,6 +72,8 @@ struct ZoneCopy {
     private let notifyDelay: Int64
     private let transferTimeout: Int64
     private var served: SerialNumber?
+    /// For a secondary that signs by itself: its serial, and ours when it was first seen with that.
+    private var signed: (serial: SerialNumber, own: SerialNumber)?
     private var unanswered = 0
     private var notifiedAt: Int64?
     private var stall: Stall?
@@ -97,7 +99,11 @@ struct ZoneCopy {
     }
 
     /// Records the secondary's answer, and returns whether it should be notified again.
-    mutating func answered(_ holding: SerialReply.Holding, now: Int64) -> Reminder? {
+    ///
+    /// - Parameter signsItself: its serials are its own, so it lags only if they stand still.
+    mutating func answered(
+        _ holding: SerialReply.Holding, signsItself: Bool = false, now: Int64
+    ) -> Reminder? {
         unanswered = 0
         switch holding {
         case .untold:
@@ -106,7 +112,7 @@ struct ZoneCopy {
         case .nothing: served = nil
         case .serial(let serial):
             served = serial
-            guard own.isLater(than: serial) else {
+            guard signsItself ? lacksChange(atOwn: serial) : own.isLater(than: serial) else {
                 endStall()
                 dueAt = now + Self.restMilliseconds
                 return nil
@@ -126,6 +132,14 @@ struct ZoneCopy {
         self.stall = stall
         dueAt = now
         return reminder
+    }
+
+    /// Whether a secondary that signs has kept its serial although ours has changed.
+    private mutating func lacksChange(atOwn serial: SerialNumber) -> Bool {
+        // One that we refuse has hardly got our serial.
+        if signed == nil, refusals != nil { return own.isLater(than: serial) }
+        if signed?.serial != serial { signed = (serial, own) }
+        return signed?.own != own && own.isLater(than: serial)
     }
 
     /// Records the refusal of a request with the secondary's address or key.

@@ -8,6 +8,8 @@ import Zones
 struct DenialChain: Sendable {
     let apex: DomainName
     let denial: SigningPolicy.Denial
+    /// Whether the apex has CDS and CDNSKEY sets.
+    var announcesKeys = false
     /// The names whose hashes are in the chain; empty with NSEC.
     private var hashes = SortedBlocks<NameHash, DomainName>()
 
@@ -203,7 +205,8 @@ extension DenialChain {
         }
         var types = node.types + own + [.rrsig]
         if name == apex {
-            types += [.dnskey, .cds, .cdnskey] + (denial == .nsec3 ? [.nsec3param] : [])
+            types += [.dnskey] + (announcesKeys ? [.cds, .cdnskey] : [])
+            types += denial == .nsec3 ? [.nsec3param] : []
         }
         return types.distinctSorted()
     }

@@ -23,6 +23,11 @@ extension CacheHorizon {
         for key in keys { addSet(signedBy: [key.tag], untilSeconds: seconds) }
     }
 
+    /// When no resolver has the zone unsigned any more.
+    func signedSeconds(_ policy: SigningPolicy) -> UInt64 {
+        endOfSets(where: \.isEmpty) + UInt64(policy.propagationSeconds)
+    }
+
     /// When every resolver has seen a key that is in the DNSKEY set.
     func knownSeconds(of key: ZoneKey, _ policy: SigningPolicy) -> UInt64 {
         let lacking = endOfKeySets { !$0.contains(key.tag) }

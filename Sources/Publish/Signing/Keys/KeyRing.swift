@@ -65,6 +65,9 @@ struct KeyRing: Sendable {
         }
     }
 
+    /// Whether the parent is not known to have a DS record, and is to get one.
+    var awaitsFirstDS: Bool { !policy.isLeaving && keys.allSatisfy { $0.parentSinceSeconds == 0 } }
+
     /// The DNSKEY, CDS or CDNSKEY set.
     func set(_ type: RecordType, _ caches: CacheHorizon, atSeconds seconds: UInt64) -> RecordSet {
         let data: [[UInt8]]

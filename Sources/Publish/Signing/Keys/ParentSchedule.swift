@@ -47,8 +47,7 @@ package struct ParentSchedule {
     /// When no resolver has the zone unsigned any more.
     private var signedSeconds: UInt64 {
         let ttls = zone.sets.values.lazy.map(\.ttlSeconds)
-        return caches(longestTTLSeconds: ttls.max() ?? 0).endOfSets(where: \.isEmpty)
-            + UInt64(zone.policy.propagationSeconds)
+        return caches(longestTTLSeconds: ttls.max() ?? 0).signedSeconds(zone.policy)
     }
 
     private func isDue(_ key: ZoneKey) -> Bool {

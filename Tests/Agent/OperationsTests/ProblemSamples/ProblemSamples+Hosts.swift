@@ -44,6 +44,8 @@ extension ProblemSamples {
             .joinRefused(reason: "TLS ended: certificate expired", .otherMember),
             .hostRemoved(reportedBy: "pve2"), .notAdmitted, .awaitsReplacement("pve3"),
             .hostRolledBack("pve3", survivor: nil), .hostRolledBack("pve2", survivor: "pve1"),
+            .twoClusters(beside: "pve2", own: "pve1"),
+            .twoClusters(directory: "/etc/pve/priv/pipam", of: "287ee8cfadb097139ada73502946dd42"),
             .hostSplitOff("pve3", isMember: true), .hostSplitOff("pve2", isMember: false),
             .hostTooOld("pve3", version: "0.7.0"),
             .memberCertificate(expiry: Int64(now), hasEnded: true, .root),

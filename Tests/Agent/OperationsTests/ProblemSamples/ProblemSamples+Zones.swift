@@ -76,6 +76,7 @@ extension ProblemSamples {
                 try name("lab.example.com"), in: apex, records: ["4711 13 2 0123456789ABCDEF"],
                 isOfFormerKey: false, isSigned: true),
             .secondaryHasSignedCopy(apex, at: "192.0.2.53:53"),
+            .secondaryHasOtherCopy(apex, at: "192.0.2.53:53"),
             .secondaryHasCatalog(try name("catalog.invalid"), at: "192.0.2.53:53"),
             .signaturesEnding(apex, atSeconds: now, nowSeconds: now),
             .zoneOutdated(apex, round: 3, remedies: nil),

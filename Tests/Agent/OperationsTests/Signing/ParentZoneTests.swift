@@ -142,7 +142,9 @@ import Zones
     }
 
     @Test func newKeysWaitForTheApprovalToo() async throws {
-        let held = TransferVerdicts([agent.apex: .held(secondary: "192.0.2.53:53")])
+        let copy = ShownCopy(serial: SerialNumber(7), isSigned: true)
+        let lineage = ZoneLineage(findings: ["192.0.2.53:53": .foreign(copy)])
+        let held = TransferVerdicts(lineages: [agent.apex: lineage])
         try await agent.propose(.settleTransfers(held, isApproval: false))
         #expect(await agent.problems.map(\.code) == [.secondaryHasSignedCopy])
         await #expect(throws: ControlError.self) { try await dnssec.enable(.init(zone: Self.zone)) }

@@ -189,7 +189,8 @@ import Zones
         let all = try await sees("renewed", lab) { zone in
             zone.sets.values.allSatisfy { $0.signatures != first.sets[$0.key]?.signatures }
         }
-        #expect(all.sets.keys == first.sets.keys)
+        let added = Set(all.sets.keys).symmetricDifference(first.sets.keys)
+        #expect(Set(added.map(\.type)) == [.cds, .cdnskey])
         // Nothing is due for another week.
         try await lab.pass(3_600)
         try await Task.sleep(for: .milliseconds(200))

@@ -8,6 +8,7 @@ import NodeEnrolment
 import Problems
 import StateStorage
 import TestServers
+import ClusterState
 import Testing
 
 @testable import AgentTestSupport
@@ -57,7 +58,9 @@ import Testing
         try directory.write([], to: "\(folder)/pipam.backup")
         let line = "nas.example.com. 60 IN A 10.0.0.9\n"
         try directory.write(Array(line.utf8), to: "\(folder)/records.txt")
-        let records = FormerRecords(dataDirectory: directory.path, parts: parts, logger: logger)
+        let records = FormerRecords(
+            dataDirectory: directory.path, stateStore: await StateStore(copy: ReplicatedState()),
+            parts: parts, logger: logger)
         // Once cancelled, it reports what it finds and does not wait for a change.
         let once = Task { await records.run() }
         once.cancel()

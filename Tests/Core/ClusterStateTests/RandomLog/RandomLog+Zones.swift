@@ -36,6 +36,18 @@ extension RandomLog {
             return .unsignZone(apex, base: state.zones.signed[apex]?.version ?? 0)
         case .settleTransfers:
             return pick(state.zones.zones.keys.sorted()).map { apex in
+                if state.rules.knowsOwnCopies, !oneIn(3) {
+                    let copy = ShownCopy(serial: SerialNumber(any(7, 9)), isSigned: oneIn(2))
+                    var lineage = ZoneLineage(
+                        continued: oneIn(3)
+                            ? [.init(first: any(nil, .init(1)), last: .init(8))] : [],
+                        findings: [
+                            any("[::1]:53", "[::2]:53"): any(.ours, .signsItself, .foreign(copy))
+                        ])
+                    lineage.transferred = state.zones.serials[apex]
+                    let verdicts = TransferVerdicts(lineages: [apex: lineage])
+                    return .settleTransfers(verdicts, isApproval: false)
+                }
                 let verdicts = TransferVerdicts([apex: any(.allowed, .held(secondary: "[::1]:53"))])
                 return .settleTransfers(verdicts, isApproval: oneIn(2))
             }

@@ -23,7 +23,9 @@ def enlarge_disk(host: Host) -> None:
 
 
 class Site:
-    def __init__(self, lab: Lab, chance: random.Random):
+    def __init__(self, lab: Lab, chance: random.Random, seed: int, stride: int):
+        # For owner/interruptions.py.
+        self.seed, self.stride = seed, stride
         self.lab, self.proxmox, self.chance = lab, lab.proxmox, chance
         self.hosts = lab.hosts
         self.numbers = itertools.count(20)

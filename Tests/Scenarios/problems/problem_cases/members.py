@@ -207,3 +207,19 @@ def a_host_is_rolled_back_to_when_it_was_alone(lab):
     wait('the copy is reset', lambda: problem.type('pipam reset', first))
     lab.await_health([first, second])
     assert first.dns.resolve(f'later.{DOMAIN}') == ['10.0.9.1']
+
+
+@case('two_clusters', hosts=2, bare=True)
+def a_second_log_under_the_same_id_is_reset(lab):
+    """As after a clone that has kept its original's cluster was added to Proxmox."""
+    first, second = lab.hosts
+    # Each is the only host that the directory has, and so founds the log.
+    for host in (second, first):
+        host.run('rm -rf /etc/pve/priv/pipam/nodes; systemctl start pipam')
+        wait(f'{host} leads', lambda host=host: host.get('/v1/cluster/members')['members'])
+        host.run('systemctl stop pipam')
+    lab.start()
+    problem = lab.see('two_clusters', on=lab.hosts)
+    problem.type('pipam reset', second)
+    problem.ends()
+    lab.set_up()

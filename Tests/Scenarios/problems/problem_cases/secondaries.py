@@ -2,6 +2,7 @@
 
 import contextlib
 import itertools
+import os
 import subprocess
 import time
 
@@ -237,3 +238,68 @@ def a_new_cluster_leaves_a_signed_copy_alone(lab):
         problem.ends()
         follows(lab)
         assert copy.resolve(DOMAIN, 'DNSKEY') == keys
+
+
+def bind_with_file(directory, primaries, key, copy, options=''):
+    """BIND, which keeps its copy in this file."""
+    command, text = bind(directory, primaries, key)
+    text = text.replace('secondary;', f'secondary; file "{copy}"; masterfile-format text;')
+    return command, text.replace('recursion no;', f'recursion no; {options}')
+
+
+@case('secondary_has_other_copy', hosts=1, bare=True)
+def a_secondary_that_was_down_keeps_its_copy(lab):
+    host, file, name = lab.leader, lab.directory / 'copy', f'only.{DOMAIN}'
+
+    def secondary(options=''):
+        return running(lab, bind_with_file, [host], None, copy=file, options=options)
+
+    def lose_host():
+        host.run(ANEW)
+        lab.change(host, 'new')
+        # It has been off for an hour, and so asks at once.
+        os.utime(file, (time.time() - 3600,) * 2)
+
+    def see_it_held():
+        problem = lab.see('secondary_has_other_copy', words=HUB)
+        for _ in range(2):
+            subprocess.run(['ldns-notify', '-z', DOMAIN, HUB], check=True, capture_output=True)
+            time.sleep(1)
+        assert 'only' in file.read_text()
+        assert not shown(host, 'secondary_behind')
+        return problem
+
+    lab.start()
+    lab.set_up()
+    declare(lab, None)
+    lab.change(host, 'only')
+    host.run('pipamctl backup /run/pipam.backup')
+    with secondary():
+        follows(lab)
+    lose_host()
+    # It does not let us ask, so only its IXFR shows the copy.
+    with secondary('allow-query { none; };'):
+        see_it_held()
+    with secondary():
+        problem = see_it_held()
+        host.run(f'pipamctl record remove new.{DOMAIN} A')
+        problem.type('pipamctl restore FILE', host, FILE='/run/pipam.backup')
+        problem.ends()
+        follows(lab)
+        assert NameServer(HUB).resolve(name)
+    lose_host()
+    with secondary('allow-transfer { any; };'):
+        problem = see_it_held()
+        host.run(f'dig @{HUB} {DOMAIN} AXFR > /run/copy.zone')
+        problem.type('pipamctl zone import FILE', host, FILE='/run/copy.zone')
+        problem.ends()
+        follows(lab)
+        assert NameServer(HUB).resolve(name)
+    # The restore has put the serial days ahead of a new cluster's.
+    lose_host()
+    with secondary():
+        problem = see_it_held()
+        problem.type(f'pipamctl zone dnssec allow-unsigned {DOMAIN}.', host)
+        problem.ends()
+        follows(lab)
+        assert not NameServer(HUB).resolve(name)

@@ -308,6 +308,32 @@ extension Problem {
             """, remedies: remedies)
     }
 
+    /// An enrolled host has a log of its own.
+    static func twoClusters(beside name: String, own: String) -> Problem {
+        Problem(
+            .twoClusters, .host(name),
+            "hosts \(name) and \(own) run two pipam clusters, which can give an address twice",
+            remedies: [
+                "run `pipam reset` on the one whose state is to be put aside, such as a clone"
+            ])
+    }
+
+    /// The shared directory belongs to another cluster than this host and its fellow members.
+    package static func twoClusters(directory: String, of other: String) -> Problem {
+        Problem(
+            .twoClusters, .file(directory),
+            """
+            this directory now belongs to another pipam cluster, \(other), and both can give out \
+            the same addresses
+            """,
+            remedies: [
+                Remedy(
+                    "to keep this cluster's state, run `pipamctl backup FILE` here",
+                    "then `pipamctl restore FILE` on a host of the other cluster",
+                    "then `pipam reset` on each host of this one")
+            ])
+    }
+
     static func hostSplitOff(_ name: String, isMember: Bool) -> Problem {
         guard isMember else {
             return Problem(

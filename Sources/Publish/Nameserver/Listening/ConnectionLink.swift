@@ -1,22 +1,22 @@
 import NIOCore
 import Synchronization
 
-/// Delivers the answer of an update from any thread to its connection, as long as that is open.
+/// Delivers what a connection waits for, from any thread, as long as that is open.
 /// Once it has closed, its event loop may be gone too.
-final class UpdateLink: Sendable {
-    private typealias Receiver = NIOLoopBoundBox<(([UInt8]) -> Void)?>
+final class ConnectionLink<Value: Sendable>: Sendable {
+    private typealias Receiver = NIOLoopBoundBox<((Value) -> Void)?>
 
     private let loop: any EventLoop
     private let receiver: Receiver
     private let isOpen = Mutex(true)
 
     /// To be called on the event loop.
-    init(_ loop: any EventLoop, receive: @escaping ([UInt8]) -> Void) {
+    init(_ loop: any EventLoop, receive: @escaping (Value) -> Void) {
         self.loop = loop
         receiver = Receiver(receive, eventLoop: loop)
     }
 
-    func deliver(_ answer: [UInt8]) {
+    func deliver(_ answer: Value) {
         isOpen.withLock { isOpen in
             guard isOpen else { return }
             loop.execute { [receiver] in

@@ -1,3 +1,4 @@
+package import ClusterState
 package import GuardedFiles
 package import ConfigurationFiles
 import Control
@@ -16,9 +17,7 @@ package enum FormerCluster {
     /// The file in such a folder which shows that the owner asked for it, by `pipam reset`.
     package static let resetMark = "reset"
 
-    private static let lockName = "lock"
-    /// The most files listed in the data directory; far more than it has.
-    private static let maximumFiles = 1_024
+    static let lockName = "lock"
 
     /// The cluster that the hosts of this host's Proxmox cluster belong to. `nil` on a host that
     /// stands alone, without a quorum, and if files are missing.
@@ -46,41 +45,29 @@ package enum FormerCluster {
         return try? ClusterDocument(octets: file.octets, path: path, remedy: "").cluster
     }
 
-    /// Empties the data directory into a folder of its own, if it is of another cluster than the
-    /// one named now. Returns what was done in one line; `nil` if nothing was due. After a crash
-    /// the next call goes on, since the node's identity is moved last.
-    static func putAside(_ request: EnrolmentRequest) throws(OperationError) -> String? {
-        guard let named = named(in: request.place),
-            let present = try GuardedDirectory(path: request.dataDirectory),
-            let identity = try NodeIdentity.read(in: present), let own = identity.cluster,
-            own != named
-        else { return nil }
-        let path = "\(request.dataDirectory)/\(folder)/\(identity.node)"
-        let line = "put the state of the former cluster \(own) aside in \(path)"
-        guard !request.isDryRun else { return line }
-        let data = try DataDirectory.open(request.dataDirectory, step: request.step)
-        try empty(data, into: "\(identity.node)")
-        return line
+    /// Whether a host stays in its own cluster although the shared directory names another one.
+    /// It does so if other members are on hosts of its Proxmox cluster: then it
+    /// is not the host that has come to another directory, but the directory that was replaced.
+    package static func stays(
+        _ node: NodeID, in data: GuardedDirectory, at place: ClusterDirectory
+    ) -> Bool {
+        guard let roster = MemberRoster.read(in: data),
+            roster.members.contains(where: { $0.node == node }),
+            !FileContent.exists("\(data.path)/\(MemberRoster.removalName)")
+        else { return false }
+        let hosts = place.hosts
+        let byToken = (try? ClusterView.read(in: data))?.nodes.filter { $0.vouchedBy != nil } ?? []
+        let elsewhere = [node] + roster.apart + byToken.map(\.node)
+        return roster.members.contains {
+            !elsewhere.contains($0.node) && !$0.isWitness && hosts?.lacks($0.name) != true
+        }
     }
 
     /// Whether an agent runs on a data directory.
     package static func isInUse(_ data: GuardedDirectory) -> Bool { data.isLocked(lockName) }
 
-    /// Moves the state into the folder of this name below `former`, and returns that folder.
-    @discardableResult
-    static func empty(_ data: GuardedDirectory, into name: String) throws(OperationError)
-        -> GuardedDirectory
-    {
-        guard !isInUse(data) else {
-            throw .locked(
-                path: data.path, holder: "the agent of the former cluster",
-                waitedSeconds: 0)
-        }
-        let aside = try data.makeSubdirectory(folder).makeSubdirectory(name)
-        let staying = [folder, lockName, "lost+found", DNSPortFiles.tried, DNSPortFiles.inUse]
-        var names = try data.names(maximum: maximumFiles).filter { !staying.contains($0) }
-        _ = names.partition { $0 == NodeIdentity.fileName }
-        for name in names { try data.move(name, into: aside) }
-        return aside
+    static func requireNoAgent(on data: GuardedDirectory) throws(OperationError) {
+        guard isInUse(data) else { return }
+        throw .locked(path: data.path, holder: "the agent of the former cluster", waitedSeconds: 0)
     }
 }

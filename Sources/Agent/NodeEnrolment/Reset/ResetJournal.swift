@@ -1,0 +1,152 @@
+import ClusterState
+import ConfigurationFiles
+import Control
+import Glibc
+import GuardedFiles
+import Inventory
+
+/// `reset.json` in the data directory: the state is to be put aside, and the node renewed.
+///
+/// Writing this file is the one step at which a reset or a merge takes effect. Before, the host is
+/// as it was. From then on, whoever finds the file finishes the work: `pipam reset`, `pipam enroll`
+/// or the agent. The file is removed once the new node is enrolled.
+package struct ResetJournal: Sendable {
+    /// Why the state is put aside.
+    package enum Cause: String, Codable, Sendable {
+        /// `pipam reset`, after which the host is in the same cluster.
+        case reset
+        /// `pipam reset`, after which it founds a cluster.
+        case founding
+        /// The host has joined a Proxmox cluster.
+        case merge
+    }
+
+    static let fileName = "reset.json"
+    /// The file in the shared directory's folder for an ended cluster, until that is moved there.
+    /// Root takes no order to end a cluster from the data directory, which the agent can write.
+    private static let endingMark = "ending"
+    /// The most files listed in the data directory; far more than it has.
+    private static let maximumFiles = 1_024
+
+    package private(set) var version: Int = Self.version
+    package let cause: Cause
+    /// The name of the folder below `former` that gets the old state.
+    let asideName: String
+    /// The new node.
+    let identity: NodeIdentity
+    /// Those that it asks to be let in, besides the enrolled nodes.
+    var members: [MemberRoster.Entry] = []
+
+    /// Reads the file; `nil` unless a reset or a merge is unfinished.
+    static func read(in data: GuardedDirectory) throws(OperationError) -> ResetJournal? {
+        try read(fileName, in: data, remedy: "remove it, and run pipam reset")
+    }
+
+    /// Lets the reset take effect. No agent may run.
+    func begin(in data: GuardedDirectory) throws(OperationError) {
+        try FormerCluster.requireNoAgent(on: data)
+        try data.replace(Self.fileName, with: octets)
+    }
+
+    /// Call it once the new node is enrolled, or has to wait for a token.
+    func end(in data: GuardedDirectory) throws(OperationError) {
+        try data.remove(Self.fileName)
+    }
+
+    // MARK: The data directory
+
+    /// Whether the old state is aside, and the new node in its place.
+    func isRenewed(_ data: GuardedDirectory) -> Bool {
+        (try? NodeIdentity.read(in: data))?.node == identity.node
+    }
+
+    /// Puts the old state aside and the new node in its place, unless that was done.
+    func renew(_ data: GuardedDirectory) throws(OperationError) {
+        guard !isRenewed(data) else { return }
+        let aside = try data.makeSubdirectory(FormerCluster.folder).makeSubdirectory(asideName)
+        if cause != .merge { try aside.replace(FormerCluster.resetMark, with: []) }
+        let staying = [
+            FormerCluster.folder, FormerCluster.lockName, Self.fileName, "lost+found",
+            DNSPortFiles.tried, DNSPortFiles.inUse,
+        ]
+        let taken = try aside.names(maximum: Self.maximumFiles)
+        for name in try data.names(maximum: Self.maximumFiles) where !staying.contains(name) {
+            // What was moved first is the old state. Anything else was made after an interruption.
+            let free = taken.contains(name) ? "\(name).\(taken.count)" : name
+            try data.move(name, into: aside, as: free)
+        }
+        var roster = MemberRoster()
+        roster.members = members
+        try roster.write(in: data)
+        try identity.write(in: data)
+    }
+
+    // MARK: The shared directory
+
+    /// Allows `endCluster` to put the directory's present cluster aside. Call it before `begin`.
+    func allowEnding(in shared: GuardedDirectory) throws(OperationError) {
+        let aside = try shared.makeSubdirectory(FormerCluster.folder).makeSubdirectory(asideName)
+        _ = try aside.makeSubdirectory(PublishedNode.folder)
+        try aside.replace(Self.endingMark, with: Self.cluster(in: shared) ?? [])
+    }
+
+    /// Moves the cluster's identity, CA and nodes into a folder of the shared directory, since the
+    /// agent must not get the CA's key. The API token and the providers' secrets stay in place.
+    private func endCluster(in shared: GuardedDirectory, at place: ClusterDirectory)
+        throws(OperationError)
+    {
+        guard let aside = try shared.subdirectory(FormerCluster.folder)?.subdirectory(asideName),
+            let ended = try aside.read(Self.endingMark, maximumOctets: 256)?.octets
+        else { return }
+        // Another host may have founded a cluster since the interruption.
+        if Self.cluster(in: shared) ?? ended == ended { try moveCluster(from: shared, to: aside) }
+        // The agent would take an outdated copy for another cluster that it has to join.
+        if place.proxmoxRoot != nil {
+            unlink("\(FileCopies.directory)/\(ClusterDocument.fileName)")
+        }
+        try aside.remove(Self.endingMark)
+    }
+
+    private func moveCluster(from shared: GuardedDirectory, to aside: GuardedDirectory)
+        throws(OperationError)
+    {
+        // The document goes first: while nodes are left without it, no host founds or joins.
+        let own = [
+            ClusterDocument.fileName, CAKeys.currentName, CAKeys.nextName,
+            EnrolmentSurvey.bundleName,
+        ]
+        for name in own where FileContent.exists("\(shared.path)/\(name)") {
+            try shared.move(name, into: aside)
+        }
+        guard let folder = try shared.subdirectory(PublishedNode.folder) else { return }
+        let target = try aside.makeSubdirectory(PublishedNode.folder)
+        for name in try folder.names(maximum: PublishedNode.maximumCount) {
+            try folder.move(name, into: target)
+        }
+    }
+
+    /// The id in the directory's document; `nil` if that is missing or damaged.
+    private static func cluster(in shared: GuardedDirectory) -> [UInt8]? {
+        (try? ClusterDocument.read(in: shared)).map { Array("\($0.cluster)".utf8) }
+    }
+
+    /// Takes the shared directory's lock, and ends the cluster there if this reset founds one.
+    func endCluster(for request: EnrolmentRequest) async throws(OperationError) {
+        let place = request.place
+        guard cause == .founding, !place.isOwn else { return }
+        let lock = DirectoryLock(on: place, timing: request.timing, step: request.step)
+        try await lock.withLock(holder: "\(request.name), process \(getpid())") {
+            shared throws(OperationError) in try endCluster(in: shared, at: place)
+        }
+    }
+}
+
+extension ResetJournal: VersionedDocument {
+    package static let version = 1
+    package static let maximumOctets = 1 << 20
+
+    package var objection: String? {
+        let isPlain = asideName.allSatisfy { $0.isLetter || $0.isNumber || $0 == "-" }
+        return isPlain && !asideName.isEmpty ? nil : "\"\(asideName)\" is no name of a folder"
+    }
+}
