@@ -125,12 +125,12 @@ extension Configuration {
         package var tokenSecret: Secret?
         /// PEM file of the CAs to trust; `nil`: the agent chooses them.
         package var caFile: String?
-        /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
-        package var fingerprint: [UInt8]?
+        /// SHA-256 of the only certificates that are accepted, at any URL; 32 octets each.
+        package var fingerprints: [[UInt8]] = []
         /// SHA-256 of each certificate that this host's API may present, where pipam tracks them.
         package var hostFingerprints: [[UInt8]] = []
         /// Whether the operator has set `fingerprint`, so that no CA can stand in for it.
-        package var isPinned: Bool { fingerprint != nil && hostFingerprints.isEmpty }
+        package var isPinned: Bool { !fingerprints.isEmpty && hostFingerprints.isEmpty }
         /// Whether verification of the server's TLS certificate is skipped.
         package var isInsecure = false
         /// The time limit for one request.

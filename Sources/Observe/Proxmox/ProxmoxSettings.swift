@@ -5,7 +5,7 @@ package import Problems
 /// How `ProxmoxSource` reaches a cluster, and how often it may ask.
 package struct ProxmoxSettings: Sendable {
     /// The nodes' API, `https://host:8006`, without path. The first that answers is used until it
-    /// fails; then the next. At least one.
+    /// fails or loses its quorum; then the next. At least one.
     package var baseURLs: [String]
     /// The API token, which needs the privileges in `RequiredPrivileges`.
     package var token: APIToken

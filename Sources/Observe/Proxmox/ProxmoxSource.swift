@@ -11,6 +11,9 @@ package actor ProxmoxSource {
     /// The guests that are known to the cluster, with the place where each was last seen.
     package typealias KnownGuests = @Sendable () async -> [GuestID: GuestPlace]
 
+    /// How often the certificates of hosts that are not in use are checked.
+    private static let spareTestInterval = Duration.seconds(3_600)
+
     private let settings: ProxmoxSettings
     private let api: ProxmoxAPI
     private var collector: Collector
@@ -23,6 +26,7 @@ package actor ProxmoxSource {
     private var hasCollectedInFull = false
     /// The token's privileges at the last `selfTest` that succeeded.
     private var testedPermissions: Permissions?
+    private var testedAt = ContinuousClock.now
     /// When the full collection that continues beside others has to end.
     private var fullDeadline = ContinuousClock.now
 
@@ -49,6 +53,7 @@ package actor ProxmoxSource {
         collector.setBaseline(permissions)
         let status = try await visibleStatus()
         testedPermissions = permissions
+        testedAt = .now
         return PrivilegeCheck(
             version: version.cut(toOctets: Bounds.text), clusterName: status?.name,
             nodes: status?.nodes.keys.sorted() ?? [],
@@ -57,8 +62,12 @@ package actor ProxmoxSource {
             isTokenOfSetup: settings.token.id == ProxmoxError.tokenOfSetup)
     }
 
-    /// Whether a full collection found that the token's privileges changed since `selfTest`.
-    package var hasUntestedPermissions: Bool { collector.permissions != testedPermissions }
+    /// Whether a full collection found that the token's privileges changed since `selfTest`, or the
+    /// hosts that are not in use have to be checked again.
+    package var isTestDue: Bool {
+        collector.permissions != testedPermissions
+            || api.hasSpares && .now >= testedAt + Self.spareTestInterval
+    }
 
     /// The hosts of the cluster, each with the address of its name; empty if the token may not see
     /// them. Throws if the API cannot be reached.
@@ -89,6 +98,7 @@ package actor ProxmoxSource {
 
     /// Reads the cluster status; `nil` if the token may not see it, which the gaps report.
     private func visibleStatus() async throws(ProxmoxError) -> ClusterStatus? {
+        await api.seekQuorum()
         switch await api.get(.clusterStatus) {
         case .success(let data): return ClusterStatus(data)
         case .failure(.forbidden): return nil
@@ -98,7 +108,7 @@ package actor ProxmoxSource {
 
     /// Warnings about the API's URLs, and about trusted tags that any guest's editor can set.
     private func notes(_ permissions: Permissions) async -> [Problem] {
-        var notes = api.notes
+        var notes = await api.notes()
         // Without Sys.Audit, Proxmox shows only a part of the datacenter's settings.
         guard !settings.trustedTags.isEmpty, permissions.reaches("Sys.Audit", on: "/"),
             case .success(let options) = await api.get(.options)
@@ -184,6 +194,8 @@ package actor ProxmoxSource {
             collector.proceed(depth, in: scope, now: .now)
             return (0, [:])
         }
+        // Before the list, which has to come from the host that the status comes from.
+        if depth == .full { await api.seekQuorum() }
         let answer = try await api.response(to: .resources).get()
         let digest = answer.isSuccess ? ListDigest(answer.body) : nil
         let guests =

@@ -201,6 +201,11 @@ import Testing
         ),
         ("stopped = \"drop\"", "stopped: found the text \"drop\", wanted \"keep\" or \"withdraw\""),
         ("proxmox.fingerprint = \"AB\"", "proxmox.fingerprint: wanted the SHA-256"),
+        ("proxmox.fingerprint = []", "proxmox.fingerprint: found an empty list"),
+        (
+            "proxmox.fingerprint = [\"\(String(repeating: "AB", count: 32))\", \"AB\"]",
+            "proxmox.fingerprint: item 2 of the list: wanted the SHA-256"
+        ),
         ("proxmox.routing_domains.a = \"\"", "proxmox.routing_domains.a: found \"\", wanted"),
         ("proxmox.user = \"other\"", "proxmox.token_id: names another user"),
         (

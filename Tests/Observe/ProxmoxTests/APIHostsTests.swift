@@ -1,4 +1,5 @@
 import HTTPClient
+import Problems
 import Testing
 
 @testable import Proxmox
@@ -26,6 +27,18 @@ import Testing
         let one = hosts.unreachable([1: late, 0: Self.refused])
         #expect(one == hosts.unreachable([0: Self.refused, 1: late]))
         #expect(one.description.contains("GET x") && one.description.contains("GET y"))
+    }
+
+    @Test func eachHostHasItsOwnCauseAndRemedy() {
+        let hosts = APIHosts(urls: ["https://a:8006", "https://b:8006"], isPinned: true)
+        let untrusted = HTTPError.untrusted("GET y", reason: "self-signed", fingerprint: "AB:CD")
+        let problem = Problem(failure: hosts.unreachable([0: Self.refused, 1: untrusted]))
+        let summary = "\(problem.summary)"
+        #expect(summary.contains("https://a:8006: nothing listens"))
+        #expect(summary.contains("https://b:8006: its certificate is refused"))
+        #expect(problem.remedy.contains("AB:CD, add that to the list proxmox.fingerprint"))
+        #expect(hosts.refusedSpare(untrusted, at: 1)?.code == .apiCaution)
+        #expect(hosts.refusedSpare(Self.refused, at: 1) == nil)
     }
 
     @Test func namesInLocalAreWarnedOf() {

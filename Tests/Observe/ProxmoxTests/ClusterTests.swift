@@ -149,6 +149,39 @@ import Testing
         #expect(try await source.collect(.full).reports.count == 4)
     }
 
+    @Test func aRefusedCertificateIsNoTrap() async throws {
+        let (first, second) = (try await FakeCluster.start(), try await FakeCluster.start())
+        let (url, fingerprint) = (try second.text("url"), try second.text("fingerprint"))
+        let source = try FakeCluster.source(first) { $0.baseURLs.append(url) }
+        let cautions = try await source.selfTest().cautions
+        #expect(cautions.contains { $0.message.contains(url) && $0.remedy.contains(fingerprint) })
+        try await first.command(#"{"do": "down"}"#)
+        await #expect(throws: ProxmoxError.self) { try await source.collect(.full) }
+        try await first.command(#"{"do": "up"}"#)
+        #expect(try await source.collect(.full).reports.count == 4)
+        #expect(try await second.command(#"{"do": "requests"}"#)["count"]?.integer == 0)
+    }
+
+    @Test func aHostIsLeftOnlyForABetterOne() async throws {
+        let (first, second) = (try await FakeCluster.start(), try await FakeCluster.start())
+        let (url, fingerprint) = (try second.text("url"), try second.text("fingerprint"))
+        let source = try FakeCluster.source(first) {
+            $0.baseURLs.append(url)
+            $0.trust.fingerprints.append(fingerprint)
+        }
+        #expect(try await source.selfTest().cautions == [])
+        for server in [first, second] {
+            try await server.command(#"{"do": "quorum", "quorate": false}"#)
+        }
+        #expect(try await source.collect(.full).problems.map(\.code) == [.proxmoxNoQuorum])
+        try await second.command(#"{"do": "heal"}"#)
+        #expect(try await source.collect(.full).problems == [])
+        try await first.command(#"{"do": "heal"}"#)
+        try await second.command(#"{"do": "revoke"}"#)
+        await #expect(throws: ProxmoxError.self) { try await source.collect(.changes) }
+        #expect(try await source.collect(.full).problems == [])
+    }
+
     @Test func anUntrustedServerIsRefusedBeforeTheTokenIsSent() async throws {
         let server = try await FakeCluster.start()
         let fingerprint = try server.text("fingerprint")

@@ -21,7 +21,7 @@ extension ConfigurationDecoder {
         let found = foundSecret(.proxmoxToken, in: section)
         proxmox.tokenSecret = found?.secret
         proxmox.tokenID = tokenID(section, besideSecret: found?.owner) ?? ""
-        proxmox.fingerprint = fingerprint(section, shownBy: "pvenode cert info")
+        proxmox.fingerprints = fingerprints(section, shownBy: "pvenode cert info")
         proxmox.hostFingerprints = followed.map(\.octets)
         require(section, "url", "give the API's base URL, such as https://pve1:8006")
         if proxmox.tokenSecret == nil {
@@ -120,33 +120,42 @@ extension ConfigurationDecoder {
         }
     }
 
-    /// Decodes `fingerprint`, the SHA-256 of the pinned certificate; `nil` without the key.
-    package mutating func fingerprint(
+    /// Decodes `fingerprint`, the SHA-256 of each pinned certificate; none without the key.
+    private mutating func fingerprints(
         _ section: ConfigurationSection, shownBy command: String
-    ) -> [UInt8]? {
-        guard let text = section.text("fingerprint") else { return nil }
-        // OpenSSL prints "sha256 Fingerprint=" before it.
-        let value = text.split(separator: "=").last ?? ""
-        let digits = Array(value.utf8.filter { $0 != UInt8(ascii: ":") })
-        let octets = stride(from: 0, to: digits.count, by: 2).compactMap { start in
-            UInt8(String(decoding: digits[start...].prefix(2), as: UTF8.self), radix: 16)
+    ) -> [[UInt8]] {
+        let wanted =
+            "wanted the SHA-256 of a certificate, 32 bytes such as AB:CD:...; \(command) shows it"
+        if section.elements("fingerprint")?.isEmpty == true {
+            report(section, "fingerprint", "found an empty list, \(wanted)")
         }
-        guard digits.count == 64, octets.count == 32 else {
-            report(
-                section, "fingerprint",
-                "wanted the SHA-256 of a certificate, 32 bytes such as AB:CD:...; \(command) shows "
-                    + "it")
-            return nil
+        let texts = section.texts("fingerprint")
+        var pinned: [[UInt8]] = []
+        for (number, (text, line)) in zip(1..., texts) {
+            // OpenSSL prints "sha256 Fingerprint=" before it.
+            let value = text.split(separator: "=").last ?? ""
+            let digits = Array(value.utf8.filter { $0 != UInt8(ascii: ":") })
+            let octets = stride(from: 0, to: digits.count, by: 2).compactMap { start in
+                UInt8(String(decoding: digits[start...].prefix(2), as: UTF8.self), radix: 16)
+            }
+            if digits.count == 64, octets.count == 32 {
+                pinned.append(octets)
+            } else {
+                let place = texts.count > 1 ? "item \(number) of the list: " : ""
+                report(section, "fingerprint", line: line, place + wanted)
+            }
         }
-        if section.boolean("insecure") == true {
+        if !pinned.isEmpty, section.boolean("insecure") == true {
             report(section, "fingerprint", "has no effect with insecure = true; remove one")
         }
-        return octets
+        return pinned
     }
 
     mutating func serverTrust(_ section: ConfigurationSection) -> Configuration.ServerTrust {
-        let pinned = fingerprint(
-            section, shownBy: "openssl x509 -noout -fingerprint -sha256 -in CERTIFICATE")
+        let command = "openssl x509 -noout -fingerprint -sha256 -in CERTIFICATE"
+        // The schema has refused a list here.
+        let pinned =
+            section.text("fingerprint") == nil ? nil : fingerprints(section, shownBy: command).first
         return Configuration.ServerTrust(
             caFile: section.text("ca_file").map(absolutePath), fingerprint: pinned,
             isInsecure: section.boolean("insecure") ?? false)

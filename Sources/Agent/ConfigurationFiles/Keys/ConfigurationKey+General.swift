@@ -101,8 +101,9 @@ extension ConfigurationKey {
                 "proxmox.ca_file", .text, default: "(the cluster's, else the system's)",
                 "Trusted CA certificates (PEM)."),
             Setting(
-                "proxmox.fingerprint", .text, default: "(none)",
-                "Accept only the certificate with this SHA-256. With ca_file, both must hold."
+                "proxmox.fingerprint", .texts, default: "(none)",
+                "Accept only certificates with these SHA-256 sums; give one for each URL. With "
+                    + "ca_file, both must hold."
             ),
             Setting(
                 "proxmox.insecure", \.isInsecure, .boolean,

@@ -182,7 +182,7 @@ package struct ClusterWatch: Sendable {
         guard progress.isTokenTested, known.gaps.isEmpty, known.cautions.isEmpty else {
             return true
         }
-        return await source.hasUntestedPermissions
+        return await source.isTestDue
     }
 
     /// Polls Proxmox once and proposes the changes. Returns the error text, or `nil` on success.

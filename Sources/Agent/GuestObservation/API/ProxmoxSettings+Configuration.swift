@@ -38,10 +38,10 @@ extension ProxmoxSettings {
     private static func trust(_ proxmox: Configuration.Proxmox) -> HTTPTrust {
         if proxmox.isInsecure { return HTTPTrust(acceptsAnyServer: true) }
         let file = proxmox.caFile.map { FileCopies.readable($0) }
-        if let fingerprint = proxmox.fingerprint {
+        if !proxmox.fingerprints.isEmpty {
             return HTTPTrust(
                 caFile: file, includesSystemRoots: false,
-                fingerprints: ([fingerprint] + proxmox.hostFingerprints).map(\.hexadecimal),
+                fingerprints: (proxmox.fingerprints + proxmox.hostFingerprints).map(\.hexadecimal),
                 needsBoth: proxmox.isPinned && file != nil)
         }
         if let file { return HTTPTrust(caFile: file, includesSystemRoots: false) }
@@ -71,7 +71,7 @@ extension Configuration.Proxmox {
     package func checkCA(
         proxmoxRoot: String = Configuration.Cluster.proxmoxRoot
     ) throws(ConfigurationError) {
-        let isOurs = caFile?.hasPrefix("\(proxmoxRoot)/") ?? (fingerprint == nil)
+        let isOurs = caFile?.hasPrefix("\(proxmoxRoot)/") ?? fingerprints.isEmpty
         guard isOurs, !isInsecure, FileContent.exists(proxmoxRoot) else { return }
         guard !ProxmoxFileSystem(root: proxmoxRoot).isMounted else {
             let path = caFile ?? ProxmoxSettings.clusterCA

@@ -173,8 +173,9 @@ package enum WebPreparation {
             urls: proxmox.urls.isEmpty ? ClusterAccess.urls : proxmox.urls)
         access.isInsecure = proxmox.isInsecure
         access.fingerprints =
-            proxmox.fingerprint.map { [$0.hexadecimal] }
-            ?? own.compactMap { try? Certificate.chain(in: $0).first?.fingerprint.description }
+            proxmox.fingerprints.isEmpty
+            ? own.compactMap { try? Certificate.chain(in: $0).first?.fingerprint.description }
+            : proxmox.fingerprints.map(\.hexadecimal)
         access.needsBoth = proxmox.isPinned && proxmox.caFile != nil
         let authority = proxmox.caFile ?? (proxmox.isPinned ? nil : "\(root)/pve-root-ca.pem")
         if let ca = authority.flatMap(read) {

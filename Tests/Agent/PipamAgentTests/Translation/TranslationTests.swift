@@ -249,6 +249,12 @@ import Zones
             trust == HTTPTrust(includesSystemRoots: false, fingerprints: [digits.joined()]))
     }
 
+    @Test func eachHostMayHaveItsFingerprint() throws {
+        let sums = ["ab", "cd"].map { String(repeating: $0, count: 32) }
+        let trust = try ProxmoxSettings(try configuration("proxmox.fingerprint = \(sums)")).trust
+        #expect(trust == HTTPTrust(includesSystemRoots: false, fingerprints: sums))
+    }
+
     @Test func insecureIsSaidAloud() throws {
         let trust = try ProxmoxSettings(try configuration("proxmox.insecure = true")).trust
         #expect(trust == HTTPTrust(acceptsAnyServer: true))
