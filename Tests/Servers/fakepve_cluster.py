@@ -24,6 +24,7 @@ of the certificate. Commands on standard input:
     {"do": "quorum", "quorate": false}
     {"do": "sdn", "answers": {"cluster/sdn/zones?running=1": {"data": []}}}
                                               null for an answer fails the request
+    {"do": "unapplied", "deleted": ["vnet1"]} these vnets are deleted, and that is not applied
     {"do": "login", "user": "ann@pve", "grants": {"/": ["Sys.Audit"]}, "seconds": 7200}
                                               a ticket that lasts so long
     {"do": "token", "name": "ci@pve!a", "grants": {}}   its secret; without grants it is deleted
@@ -62,6 +63,7 @@ class Cluster(FakePve):
         self.emptied = set()
         self.networks = {}
         self.sdn = {}
+        self.deleted_vnets = []
         self.paths = []
         self.answers_left = None
         self.seconds_ahead = 0
@@ -85,6 +87,12 @@ class Cluster(FakePve):
             return web.json_response({'data': None}, status=595, reason='No route to host')
         if request.path.endswith('/network') and path_node in self.networks:
             return web.json_response({'data': self.networks[path_node]})
+        for vnet in self.deleted_vnets:
+            # pve-network looks the vnet up in vnets.cfg to check the right, even with running=1.
+            if request.path.endswith(f'/cluster/sdn/vnets/{vnet}/subnets'):
+                text = f"sdn vnet '{vnet}' does not exist"
+                return web.json_response(
+                    {'data': None, 'message': text + '\n'}, status=500, reason=text)
         if '/cluster/sdn/' in request.path:
             answer = self.sdn.get(request.path_qs.removeprefix('/api2/json/'), {'data': []})
             return web.json_response(answer or {'data': None}, status=200 if answer else 500)
@@ -220,6 +228,9 @@ class Driver:
 
     async def do_sdn(self, answers):
         self.pve.sdn.update(answers)
+
+    async def do_unapplied(self, deleted):
+        self.pve.deleted_vnets = deleted
 
     async def do_network(self, node, interfaces):
         self.pve.networks[node] = interfaces

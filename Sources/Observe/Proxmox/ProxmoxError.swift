@@ -22,7 +22,7 @@ package enum ProxmoxError: Error, Hashable, Sendable {
     case forbidden(call: String, message: String)
     /// The node that the call is about does not answer the API's host: its state is unknown.
     case nodeUnreachable(node: String, message: String)
-    /// The guest has no configuration on the node that was asked.
+    /// The guest has no configuration on the node that was asked, or the vnet is being deleted.
     case missing(call: String, message: String)
     /// Any other error that the API reports.
     case refused(call: String, status: Int, message: String)

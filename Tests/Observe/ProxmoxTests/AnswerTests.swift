@@ -15,6 +15,27 @@ import Testing
         return Answer.read(response, to: call, token: "t")
     }
 
+    /// Proxmox VE 8 has the text in the status line only.
+    @Test(arguments: [
+        ("sdn vnet 'vnet1' does not exist", true), ("sdn vnet 'vnet2' does not exist", false),
+        ("ipcc_send_rec[1] failed: Connection refused", false),
+    ])
+    func aVNetWhoseDeletionIsNotAppliedKeepsItsSubnets(text: String, isDeleted: Bool) throws {
+        let call = Call.subnets(vnet: "vnet1")
+        var cluster = try SimulatedCluster()
+        try cluster.answer(Call.vnets.path, #"[{"vnet": "vnet1", "zone": "lab"}]"#)
+        try cluster.answer(call.path, #"[{"cidr": "10.9.0.0/24"}]"#)
+        let before = try cluster.collect(.full, list: "[]").sdn?.layout
+        #expect(before?.subnets.count == 1)
+        for (reason, body) in [(text, ""), ("", #"{"message": "\#(text)\n"}"#)] {
+            cluster.answers[call.path] = try Self.read(500, reason, body: body, call: call)
+            let collection = try cluster.collect(.full, list: "[]")
+            #expect(collection.problems.isEmpty == isDeleted && collection.sdn?.layout == before)
+        }
+        try cluster.answer(Call.vnets.path, "[]")
+        #expect(try cluster.collect(.full, list: "[]").sdn?.layout?.subnets == [])
+    }
+
     @Test func errorsAreReadFromTheBody() throws {
         let path = Call.configuration(VM.place).path
         #expect(

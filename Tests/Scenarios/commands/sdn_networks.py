@@ -81,8 +81,12 @@ def the_api_shows_subnets(lab):
     node.ctl("collect")
     wait("a guest at another's entry is in status", lambda: "squatter" in node.ctl("status"))
 
-    lab.proxmox.do("sdn", answers={SUBNETS: None, ENTRIES: None})
+    lab.proxmox.do("unapplied", deleted=["vnet3"])
     restart(node)
+    node.ctl("collect")
+    check("a deleted vnet runs on", holders(node, "10.60.0.0/24")["10.60.0.3"], "sdn")
+    lab.proxmox.do("unapplied", deleted=[])
+    lab.proxmox.do("sdn", answers={SUBNETS: None, ENTRIES: None})
     # The subnets cannot be read from here on, until they are removed.
     node.ctl("collect", status=2)
     check("silence is not absence", holders(node, "10.60.0.0/24")["10.60.0.3"], "sdn")

@@ -61,7 +61,13 @@ enum Answer {
 
     /// Whether the error is "Configuration file 'nodes/pve1/qemu-server/999.conf' does not exist"
     /// for this guest and node. Only that message proves that the guest is not there.
+    ///
+    /// Proxmox checks the right to a vnet's running subnets in the configuration that is not yet
+    /// applied, and fails likewise if the vnet was deleted from that.
     private static func isMissing(_ message: String, _ call: Call) -> Bool {
+        if case .subnets(let vnet) = call {
+            return message.hasPrefix("sdn vnet '\(vnet)' does not exist")
+        }
         guard let guest = call.guest, let node = call.node else { return false }
         return message.hasPrefix("Configuration file 'nodes/\(node)/")
             && message.contains("/\(guest).conf' does not exist")

@@ -22,7 +22,8 @@ extension Collector {
             }
         case .missing(_, _):
             // The guest has no configuration there. If it is not listed, it is gone; if it is
-            // listed, it has just moved or been destroyed.
+            // listed, it has just moved or been destroyed. A deleted vnet runs with its known
+            // subnets until the change is applied, and then leaves the list of vnets.
             if case .presence(let place) = call { prove(place) }
         case .timedOut:
             // pveproxy waits longer for a dead node than we do.
