@@ -87,6 +87,14 @@ enum Frames {
                 Frames.dhcp(isAnswer: false, own: octets, options: [53, 1, 7]), false,
                 .leaseEnd(address)
             ),
+            (
+                Frames.dhcp(isAnswer: false, options: [53, 1, 4, 50, 4] + octets), false,
+                .leaseDecline(address)
+            ),
+            (
+                Frames.dhcp(isAnswer: true, options: [53, 1, 6, 54, 4, 0, 0, 0, 9]), true,
+                .leaseRefusal(transaction: 7, server: 9)
+            ),
             (Frames.arp(1, from: octets, for: octets), false, .announcement(address)),
             (Frames.ipv4(from: octets), false, .source(address)),
             (Frames.discovery, false, IPAddress("2001:db8::1").map(PortFrame.discovery)),
@@ -122,6 +130,20 @@ enum Frames {
         #expect(
             read(frame, isOutgoing: true)
                 == .leaseGrant(address, transaction: 7, prefixLength: nil, seconds: nil))
+    }
+
+    /// The message begins at octet 42 of the frame.
+    @Test(arguments: UInt8(0)...4)
+    func optionsGoOnInFileAndServerName(overload: UInt8) {
+        var frame = Frames.dhcp(
+            isAnswer: true, given: octets, options: [53, 1, 5, 52, 1, overload])
+        frame.replaceSubrange(150..<157, with: [51, 4, 0, 0, 1, 0, 255])
+        frame.replaceSubrange(86..<93, with: [1, 4, 255, 255, 255, 0, 255])
+        let grant = PortFrame.leaseGrant(
+            address, transaction: 7, prefixLength: [2, 3].contains(overload) ? 24 : nil,
+            seconds: [1, 3].contains(overload) ? 256 : nil)
+        #expect(read(frame, isOutgoing: true) == grant)
+        for length in 0..<285 { #expect(read(Array(frame[..<length]), isOutgoing: true) == nil) }
     }
 
     @Test func informAndFirmwareAreNoSearchOfTheSystem() {
@@ -184,11 +206,12 @@ extension PortFrame {
         switch self {
         case .request(let address), .otherRequest(let address, _), .reply(let address, _, _),
             .probe(let address), .announcement(let address), .source(let address),
-            .discovery(let address), .leaseRequest(let address, _, _, _),
+            .discovery(let address), .leaseRequest(let address, _, _, _, _),
+            .leaseDecline(let address),
             .leaseGrant(let address, _, _, _), .leaseEnd(let address):
             address
         case .dhcpv6(let message): message.addresses.first?.address
-        case .leaseSearch, .serverSearch, .rapidSearch, .linkLocalProbe: nil
+        case .leaseSearch, .serverSearch, .rapidSearch, .linkLocalProbe, .leaseRefusal: nil
         }
     }
 }

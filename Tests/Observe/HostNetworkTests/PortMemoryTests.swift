@@ -39,6 +39,25 @@ import Testing
         #expect(heard == ["10.0.0.6 grant"])
     }
 
+    @Test mutating func aRefusalEndsOnlyTheLeaseThatWasAskedFor() {
+        hear(asking(old), .leaseGrant(old, transaction: 7, prefixLength: 24))
+        hear(.leaseRefusal(transaction: 7))
+        hear(asking(new), .leaseRefusal(transaction: 7), .leaseDecline(new))
+        hear(.leaseRequest(old, transaction: 7, isRenewal: false, isFirmware: false, server: 1))
+        hear(.leaseRefusal(transaction: 8, server: 1), .leaseRefusal(transaction: 7, server: 2))
+        #expect(heard == ["10.0.0.5 grant"] && memory.heard.checks[old] == nil)
+        hear(asking(old), .leaseRefusal(transaction: 7, server: 2))
+        #expect(heard.isEmpty && memory.heard.leases.isEmpty)
+        #expect(memory.heard.checks[old] == .leaseRunOut)
+        hear(.leaseGrant(old, transaction: 7, prefixLength: 24))
+        #expect(heard == ["10.0.0.5 grant"] && memory.heard.checks[old] == nil)
+    }
+
+    @Test mutating func aRefusalLeavesAFixedAddress() {
+        hear(.request(sender: old), asking(old), .leaseRefusal(transaction: 7))
+        #expect(heard == ["10.0.0.5 request"] && memory.heard.checks.isEmpty)
+    }
+
     @Test mutating func aRapidCommitIsALease() {
         hear(.leaseSearch, .leaseGrant(old, transaction: 7, prefixLength: 24))
         #expect(heard.isEmpty)

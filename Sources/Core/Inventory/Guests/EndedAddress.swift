@@ -9,7 +9,7 @@ package struct EndedAddress: Hashable, Sendable {
         /// Causes that exist from cluster level 6 on.
         case moved, notAnswering, leaseRunOut
 
-        /// Whether this cause was added in cluster level 6. Such causes end only IPv6 addresses.
+        /// Whether this cause was added in cluster level 6.
         package var isOfLevelSix: Bool { rawValue >= Self.moved.rawValue }
 
         package var description: String {
@@ -19,7 +19,7 @@ package struct EndedAddress: Hashable, Sendable {
             case .leasedToOther: "another guest has leased it"
             case .moved: "it belongs to the NIC's former bridge, VLAN or network"
             case .notAnswering: "the VM no longer answers for it"
-            case .leaseRunOut: "its DHCPv6 lease has ended"
+            case .leaseRunOut: "its DHCP lease has ended"
             }
         }
     }

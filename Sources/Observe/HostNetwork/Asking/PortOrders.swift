@@ -57,7 +57,8 @@ package struct AddressCheck: Hashable, Sendable {
     package enum Progress: UInt8, Hashable, Sendable {
         case asked = 1
         case answered, silent
-        /// A DHCPv6 lease has ended, and the VM does not answer or may not be asked.
+        /// A DHCPv6 lease has ended, and the VM does not answer or may not be asked. For IPv4, the
+        /// lease was refused or declined; that is reported without a request.
         case leaseRunOut
     }
 

@@ -27,7 +27,13 @@ package enum PortFrame: Hashable, Sendable {
     /// - Parameter isRenewal: the guest has the address already.
     /// - Parameter isFirmware: it comes from PXE or HTTP boot firmware. The operating system may
     ///   later get a different address.
-    case leaseRequest(IPAddress, transaction: UInt32, isRenewal: Bool, isFirmware: Bool)
+    /// - Parameter server: the identifier of the server whose offer it takes, if any.
+    case leaseRequest(
+        IPAddress, transaction: UInt32, isRenewal: Bool, isFirmware: Bool, server: UInt64? = nil)
+    /// DHCPNAK to the guest, with the identifier of the server.
+    case leaseRefusal(transaction: UInt32, server: UInt64? = nil)
+    /// DHCPDECLINE: the guest has found another machine at the address.
+    case leaseDecline(IPAddress)
     /// DHCPACK to the guest. `seconds` is the lease time; `nil` if that is missing or infinite.
     case leaseGrant(IPAddress, transaction: UInt32, prefixLength: Int?, seconds: UInt32? = nil)
     /// DHCPDISCOVER of the guest's operating system.
@@ -115,30 +121,33 @@ package enum PortFrame: Hashable, Sendable {
         guard message.number(28, 6) == mac.bits, message.number(236, 4) == 0x6382_5363,
             let transaction = message.number(4, 4).map({ UInt32(truncatingIfNeeded: $0) })
         else { return nil }
-        let options = message.from(240)
-        let kind = options.option(53)?.number(0, 1)
+        let options = DHCPOptions(of: message)
+        let kind = options[53]?.number(0, 1)
+        let server = options[54]?.number(0, 4)
         guard !isOutgoing else {
+            if kind == 6 { return .leaseRefusal(transaction: transaction, server: server) }
             guard kind == 5, let address = message.address(16, 4) else { return nil }
-            let seconds = options.option(51)?.number(0, 4).flatMap { UInt32(exactly: $0) }
+            let seconds = options[51]?.number(0, 4).flatMap { UInt32(exactly: $0) }
             return .leaseGrant(
                 address, transaction: transaction,
-                prefixLength: options.option(1)?.number(0, 4).flatMap(prefixLength),
+                prefixLength: options[1]?.number(0, 4).flatMap(prefixLength),
                 seconds: seconds == .max || seconds == 0 ? nil : seconds)
         }
         let own = message.address(12, 4)
         let isFirmware = ["PXEClient", "HTTPClient"].contains { name in
-            options.option(60)?.octets.starts(with: name.utf8) ?? false
+            options[60]?.octets.starts(with: name.utf8) ?? false
         }
         if kind == 1, !isFirmware {
-            return options.option(80) == nil
+            return options[80] == nil
                 ? .serverSearch : .rapidSearch(transaction: transaction)
         }
         if kind == 7, let own { return .leaseEnd(own) }
-        guard kind == 3, let address = own ?? options.option(50)?.address(0, 4) else {
-            return .leaseSearch
-        }
+        let requested = options[50]?.address(0, 4)
+        if kind == 4, let requested { return .leaseDecline(requested) }
+        guard kind == 3, let address = own ?? requested else { return .leaseSearch }
         return .leaseRequest(
-            address, transaction: transaction, isRenewal: own != nil, isFirmware: isFirmware)
+            address, transaction: transaction, isRenewal: own != nil, isFirmware: isFirmware,
+            server: server)
     }
 
     /// Converts a subnet mask to a prefix length; `nil` if it is non-contiguous or shorter than /8.
@@ -146,6 +155,22 @@ package enum PortFrame: Hashable, Sendable {
         let length = mask.nonzeroBitCount
         return length >= 8 && mask.trailingZeroBitCount == 32 - length ? length : nil
     }
+}
+
+/// The options of a DHCP message. Option 52 says that they go on in the fields `file` and `sname`
+/// (RFC 2131 section 4.1, RFC 2132 section 9.3).
+private struct DHCPOptions {
+    private let fields: [Octets]
+
+    init(of message: Octets) {
+        let options = message.from(240)
+        let overload = options.option(52)?.number(0, 1)
+        let file = overload == 1 || overload == 3 ? message.part(108, 128) : nil
+        let name = overload == 2 || overload == 3 ? message.part(44, 64) : nil
+        fields = [options] + [file, name].compactMap { $0.map(Octets.init) }
+    }
+
+    subscript(code: UInt64) -> Octets? { fields.compactMap { $0.option(code) }.first }
 }
 
 /// A part of a frame. Offsets count from its beginning, and nothing is read past its end.

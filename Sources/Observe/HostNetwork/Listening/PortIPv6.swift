@@ -206,7 +206,9 @@ extension PortFrame {
     /// server.
     fileprivate var isFromSystem: Bool {
         switch self {
-        case .leaseGrant, .leaseSearch, .leaseRequest(_, _, _, isFirmware: true): false
+        case .leaseGrant, .leaseRefusal, .leaseDecline, .leaseSearch,
+            .leaseRequest(_, _, _, isFirmware: true, _):
+            false
         case .dhcpv6(let message): message.kind != .reply
         default: true
         }
@@ -215,7 +217,7 @@ extension PortFrame {
     /// Whether the frame shows the guest getting or renewing a lease, or taking another address.
     fileprivate func showsChange(isNew: (IPAddress) -> Bool) -> Bool {
         switch self {
-        case .leaseGrant, .leaseRequest(_, _, _, isFirmware: false), .probe: true
+        case .leaseGrant, .leaseRequest(_, _, _, isFirmware: false, _), .probe: true
         case .dhcpv6(let message): message.kind != .search
         case .request(let address), .announcement(let address), .discovery(let address):
             isNew(address)

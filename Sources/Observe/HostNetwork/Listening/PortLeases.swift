@@ -1,5 +1,22 @@
 import Inventory
 
+/// A guest's message to DHCP servers that one of them may answer with DHCPACK.
+struct LeaseRequest: Sendable {
+    /// The address that it asks for; `nil` for any.
+    let address: IPAddress?
+    let transaction: UInt32
+    var isRenewal = false
+    /// The identifier of the server that it is meant for; `nil` for any.
+    var server: UInt64?
+
+    /// The address that a DHCPNAK refuses; `nil` if that answers another request, or comes from a
+    /// server whose offer the guest has not taken.
+    func address(refusedIn transaction: UInt32, by sender: UInt64?) -> IPAddress? {
+        transaction == self.transaction && (server == nil || sender == nil || server == sender)
+            ? address : nil
+    }
+}
+
 /// Tracks the guest's DHCP leases on one port, and whether its DHCPDISCOVERs go unanswered.
 struct PortLeases: Sendable {
     /// The guest's DHCPDISCOVERs in one VLAN since its last request.
@@ -28,6 +45,8 @@ struct PortLeases: Sendable {
     /// The leases, with the most recently recorded one last.
     private var entries: [Entry] = []
     private var searches: [VLANID?: Search] = [:]
+    /// The addresses whose lease was refused or declined, and that the guest has not used since.
+    private(set) var ended: [IPAddress] = []
 
     var leases: [Lease] { entries.map(\.lease).sorted { $0.address < $1.address } }
 
@@ -67,6 +86,15 @@ struct PortLeases: Sendable {
     }
 
     mutating func forget(_ address: IPAddress) { entries.removeAll { $0.lease.address == address } }
+
+    /// Forgets a lease, and remembers that it has ended.
+    mutating func end(_ address: IPAddress) {
+        forget(address)
+        ended = ended.filter { $0 != address }.suffix(HeardAddress.limit - 1) + [address]
+    }
+
+    /// Records that the guest uses an address, whatever has become of its lease.
+    mutating func revive(_ address: IPAddress) { ended.removeAll { $0 == address } }
 
     mutating func release(_ address: IPAddress, at now: ContinuousClock.Instant) {
         var lease = Lease(address, isGranted: false)

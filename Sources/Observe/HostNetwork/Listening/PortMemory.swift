@@ -30,7 +30,7 @@ package struct PortMemory: Sendable {
     private var contested: Set<VLANID?> = []
     private var questions: [VLANID?: AddressQuestion] = [:]
     /// The guest's last request to DHCP servers in each VLAN.
-    private var asked: [VLANID?: (address: IPAddress?, transaction: UInt32, isRenewal: Bool)] = [:]
+    private var asked: [VLANID?: LeaseRequest] = [:]
     private var firmware: (address: IPAddress, until: ContinuousClock.Instant)?
     private var probes: [(address: IPAddress, until: ContinuousClock.Instant)] = []
     /// The source addresses of the most recently sampled IPv4 packets.
@@ -61,6 +61,7 @@ package struct PortMemory: Sendable {
         port.leases = leases.leases + ipv6.leases.leases
         port.lacksDHCPAnswer = leases.unansweredFrom.map { now >= $0 } ?? false
         for check in checks { port.checks[check.order.address] = check.progress }
+        for address in leases.ended { port.checks[address] = .leaseRunOut }
         for (address, progress) in ipv6.results { port.checks[address] = progress }
         return port
     }
@@ -220,7 +221,12 @@ package struct PortMemory: Sendable {
             guard tag == nil else { return }
             replyCaptureEnd = max(replyCaptureEnd, now.instant + Self.answerLength.later)
             ipv6.record(message, in: &list, at: now)
-        case .leaseSearch, .serverSearch, .rapidSearch, .leaseRequest, .leaseEnd, .leaseGrant:
+        case .leaseRefusal(let transaction, let server):
+            // The request stays open, since another server may still grant it.
+            let address = asked[tag]?.address(refusedIn: transaction, by: server)
+            if let address { endLease(of: address, in: tag) }
+        case .leaseSearch, .serverSearch, .rapidSearch, .leaseRequest, .leaseEnd, .leaseGrant,
+            .leaseDecline:
             recordDHCP(frame, tag: tag, at: now)
         }
     }
@@ -260,16 +266,18 @@ package struct PortMemory: Sendable {
         switch frame {
         case .serverSearch: search(in: tag, at: now.instant)
         case .rapidSearch(let transaction):
-            asked[tag] = (nil, transaction, false)
+            asked[tag] = LeaseRequest(address: nil, transaction: transaction)
             search(in: tag, at: now.instant)
         case .leaseEnd(let address):
             trials[tag]?.forget(address)
             leases.release(address, at: now.instant)
-        case .leaseRequest(let address, _, _, true):
+        case .leaseDecline(let address): endLease(of: address, in: tag)
+        case .leaseRequest(let address, _, _, true, _):
             firmware = (address, now.instant + Self.firmwareIgnorePeriod)
-        case .leaseRequest(let address, let transaction, let isRenewal, false):
+        case .leaseRequest(let address, let transaction, let isRenewal, false, let server):
             firmware = nil
-            asked[tag] = (address, transaction, isRenewal)
+            asked[tag] = LeaseRequest(
+                address: address, transaction: transaction, isRenewal: isRenewal, server: server)
             leases.endSearch(in: tag)
             guard isRenewal else { return }
             let renewed = HeardAddress(
@@ -277,6 +285,17 @@ package struct PortMemory: Sendable {
             lease(renewed, isRenewal: true, at: now)
         default: break
         }
+    }
+
+    /// Ends what was heard of a lease (RFC 2131 section 3.1). An address that the guest uses in
+    /// another VLAN, or without a lease, stays.
+    private mutating func endLease(of address: IPAddress, in tag: VLANID?) {
+        if heldLease?.heard.address == address, heldLease?.heard.tag == tag { heldLease = nil }
+        let known = list.addresses.first { $0.address == address }
+        if let known, known.tag != tag || known.evidence < .lease { return }
+        trials[tag]?.forget(address)
+        list.remove { $0.address == address }
+        leases.end(address)
     }
 
     private mutating func search(in tag: VLANID?, at now: ContinuousClock.Instant) {
@@ -362,6 +381,7 @@ package struct PortMemory: Sendable {
         let hearing = list.add(heard, at: now)
         trials[heard.tag]?.hear(heard.address, hearing)
         if heard.otherMAC == nil { leases.resetDiscoverCount(in: heard.tag) }
+        leases.revive(heard.address)
         for index in checks.indices where checks[index].order.address == heard.address {
             checks[index].hear(at: now.instant)
         }

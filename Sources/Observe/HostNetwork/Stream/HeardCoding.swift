@@ -94,7 +94,8 @@ extension FrameReader {
         port.filtersMACs = try flag()
         port.leases = try few(families: 2) { reader throws(FrameError) in try reader.lease() }
         port.lacksDHCPAnswer = try flag()
-        let checks = try few(families: 2) { reader throws(FrameError) in
+        // Those of IPv4, of IPv6, and the ended leases.
+        let checks = try few(families: 3) { reader throws(FrameError) in
             (try reader.ip(), try reader.u8())
         }
         port.checks = Dictionary(checks) { $1 }.compactMapValues(AddressCheck.Progress.init)

@@ -42,6 +42,27 @@ import Testing
                 == AddressEnd.allCases.map { "| \($0.rawValue)" })
     }
 
+    @Test(arguments: [true, false])
+    mutating func aRefusedOrDeclinedLeaseEndsAtOnce(isDeclined: Bool) throws {
+        let address = try ip("10.0.0.5")
+        try start()
+        try lease("10.0.0.5", seconds: 86_400)
+        try wait(1)
+        #expect(hosts.answer(100) == ["10.0.0.5"])
+        let refused: [PortFrame] = [
+            .leaseRequest(address, transaction: 8, isRenewal: true, isFirmware: false),
+            .leaseRefusal(transaction: 8),
+        ]
+        try hosts.send(isDeclined ? [.leaseDecline(address)] : refused, from: 100)
+        for _ in 0..<3 {
+            try wait(1)
+            #expect(hosts.answer(100) == [])
+        }
+        try lease(isDeclined ? "10.0.0.6" : "10.0.0.5")
+        try wait(1)
+        #expect(hosts.answer(100) == [isDeclined ? "10.0.0.6" : "10.0.0.5"])
+    }
+
     // MARK: Stopped guests
 
     @Test(arguments: [UInt32(300), nil])

@@ -49,7 +49,7 @@ extension NICChoice {
             leftBehind.filter {
                 isLeasedToOther($0, validator) || isReusedAfterLease($0.address.address, validator)
                     || isLeasedToDevice($0.address.address, validator)
-            } + ipv6(checkedAs: .leaseRunOut)
+            } + ipv6(checkedAs: .leaseRunOut) + refusedLeases
         case .newLease: links(validator).flatMap { $0.displacedByLease() } + displacedIPv6Leases
         case .notAnswering: links(validator).flatMap { $0.notAnswering() } + silentIPv6(validator)
         case .missing: links(validator).flatMap { $0.missing(&validator) } + missingIPv6(validator)
@@ -102,6 +102,15 @@ extension NICChoice {
             return follows && !facts.reported.has(address)
                 && (former.contains(address)
                     || !address.isLinkLocal && new.contains(address.family))
+        }
+    }
+
+    /// The IPv4 addresses whose lease a server has refused, or the VM has declined, unless a better
+    /// source than its traffic gives them.
+    private var refusedLeases: [GuestAddress] {
+        earlier.filter { found in
+            usesPort && found.kind == .ipv4 && (found.origin == .neighbour || isChecked(found))
+                && facts.port.checks[found.address.address] == .leaseRunOut
         }
     }
 

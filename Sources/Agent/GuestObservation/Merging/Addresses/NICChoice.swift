@@ -117,6 +117,7 @@ struct NICChoice {
     /// else does.
     var hint: GuestAddress? {
         guard usesPort, let hint = facts.guest.hints?[interface.key], !guest.hasBeenObserved,
+            facts.port.checks[hint.address] != .leaseRunOut,
             interface.addresses(of: .ipv4).allSatisfy({ $0.origin == .neighbour }),
             !heard.contains(where: { $0.hasStrongEvidence && $0.address.isIPv4 })
         else { return nil }
