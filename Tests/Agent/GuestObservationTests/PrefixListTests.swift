@@ -26,13 +26,14 @@ import Testing
     /// Preferred prefixes have radvd's default times; `valid` is that of the deprecated ones.
     private mutating func hear(
         _ preferred: [String], deprecated: [String] = [], valid: UInt32 = 7_200,
-        from router: Int = 1,
+        from router: Int = 1, withoutA: [String] = [],
         isDefault: Bool = true, vlan: Int = 0, thenWait seconds: Int = 60
     ) throws {
         let prefixes = try (preferred + deprecated).map { text in
             RouterAdvertisement.Prefix(
                 try #require(CIDR(text)), validSeconds: preferred.contains(text) ? 86_400 : valid,
-                preferredSeconds: preferred.contains(text) ? 14_400 : 0)
+                preferredSeconds: preferred.contains(text) ? 14_400 : 0,
+                isAutonomous: !withoutA.contains(text))
         }
         let advertisement = RouterAdvertisement(
             router: try #require(IPAddress("fe80::\(router)")), isDefault: isDefault,
@@ -51,6 +52,22 @@ import Testing
     }
 
     private mutating func restart() { host = HostPrefixes(host.reported, at: now) }
+
+    // MARK: The A flag
+
+    @Test(arguments: [false, true], [false, true])
+    mutating func onlyAPrefixWithTheSameFlagIsASuccessor(oldHasA: Bool, newHasA: Bool) throws {
+        let withoutA = (oldHasA ? [] : [old]) + (newHasA ? [] : [new])
+        try hear([old], withoutA: withoutA)
+        try hear([new], deprecated: [old], withoutA: withoutA)
+        #expect(statuses == [oldHasA == newHasA ? .ended : .deprecated, .preferred])
+    }
+
+    @Test mutating func aRouterWithoutTheFlagDoesNotDeprecateAnothersPrefix() throws {
+        try hear([old])
+        try hear([], deprecated: [old], from: 2, withoutA: [old])
+        #expect(statuses == [.preferred])
+    }
 
     // MARK: A new prefix
 

@@ -31,7 +31,8 @@ import Testing
 
     @Test func advertisements() throws {
         let prefixes = ["2001:db8::/64", "fd00::/56"].compactMap { CIDR($0) }.map {
-            RouterAdvertisement.Prefix($0, validSeconds: .max, preferredSeconds: 7)
+            RouterAdvertisement.Prefix(
+                $0, validSeconds: .max, preferredSeconds: 7, isAutonomous: $0.prefixLength == 64)
         }
         let sent = try [true, false].map {
             RouterAdvertisement(router: try ip("fe80::1"), isDefault: $0, prefixes: prefixes)

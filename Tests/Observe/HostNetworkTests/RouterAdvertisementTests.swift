@@ -45,7 +45,7 @@ import Testing
             prefixes: [.init(network, validSeconds: 86_400, preferredSeconds: 14_400)])
         #expect(read(frame()) == expected)
         #expect(read(frame() + [1, 2, 3, 4]) == expected, "Ethernet trailer")
-        #expect(read(frame([73: 0x80])) == expected, "no A flag, as with DHCPv6")
+        #expect(read(frame([73: 0x80]))?.prefixes.map(\.isAutonomous) == [false], "as with DHCPv6")
         #expect(read(frame([101: 1])) == expected, "bits after the prefix")
         #expect(read(frame([102: 200])) == expected, "unknown option")
         #expect(read(frame([60: 0, 61: 0]))?.isDefault == false)

@@ -6,8 +6,8 @@ import Inventory
 ///     expired <── valid time over ── preferred ── preferred time 0 ──> deprecated ──> withdrawn
 ///        └── left out, or past its time ─┴─ and there is a successor ──> ended <──┴───────┘
 ///
-/// A successor is a prefix of the same kind that a default router advertises as preferred. Any
-/// prefix that is advertised so is back.
+/// A successor is a prefix of the same kind and with the same A flag, which a default router
+/// advertises as preferred. Any prefix that is advertised so is back.
 struct PrefixList: Sendable {
     private typealias Instant = ContinuousClock.Instant
 
@@ -19,6 +19,8 @@ struct PrefixList: Sendable {
         /// state.
         var heard: ClosedRange<Instant>?
         var isFromDefaultRouter = false
+        /// Whether guests make addresses in it; `nil` if it comes from the state.
+        var isAutonomous: Bool?
         /// Whether its router advertises it along with other prefixes of the same kind. Some
         /// routers send each prefix separately.
         var hasCompany = false
@@ -28,6 +30,13 @@ struct PrefixList: Sendable {
         var returns = 0
 
         var kind: AddressKind { AddressKind(of: known.prefix.network) }
+
+        /// Whether it can take another's place. A prefix without the A flag makes no addresses, and
+        /// one with it replaces none from DHCPv6.
+        func mayReplace(_ other: Entry) -> Bool {
+            kind == other.kind && known.prefix != other.known.prefix
+                && (other.isAutonomous ?? isAutonomous) == isAutonomous
+        }
 
         /// The valid lifetime to assume if the prefix had been advertised just now.
         var fullValidTime: Duration {
@@ -97,7 +106,7 @@ struct PrefixList: Sendable {
     var prefixes: [LinkPrefix] { entries.map(\.known).sorted { $0.prefix < $1.prefix } }
 
     mutating func record(_ advertisement: RouterAdvertisement, at now: ContinuousClock.Instant) {
-        for prefix in advertisement.prefixes {
+        for prefix in advertisement.prefixes where !isOverruled(prefix, in: advertisement) {
             let index = place(of: prefix, from: advertisement.router, now)
             var entry = entries[index]
             if prefix.preferredSeconds > 0 {
@@ -122,6 +131,7 @@ struct PrefixList: Sendable {
             entry.preferredUntil = now + .seconds(prefix.preferredSeconds)
             entry.known.router = advertisement.router
             entry.isFromDefaultRouter = advertisement.isDefault
+            entry.isAutonomous = prefix.isAutonomous
             entry.leftOutSince = nil
             entries[index] = entry
         }
@@ -135,13 +145,25 @@ struct PrefixList: Sendable {
         }
     }
 
+    /// Whether an option lacks the A flag, and another option or router gives the prefix with it.
+    /// Guests' addresses follow only the times of that one (RFC 4862 section 5.5.3).
+    private func isOverruled(
+        _ prefix: RouterAdvertisement.Prefix, in advertisement: RouterAdvertisement
+    ) -> Bool {
+        guard !prefix.isAutonomous else { return false }
+        return advertisement.prefixes.contains { $0.network == prefix.network && $0.isAutonomous }
+            || entries.contains {
+                $0.known.prefix == prefix.network && $0.isAutonomous == true
+                    && $0.known.status.isValid && $0.known.router != advertisement.router
+            }
+    }
+
     /// Ends the prefixes that are replaced or have run out. Call it after advertisements, and every
     /// few seconds.
     mutating func review(at now: ContinuousClock.Instant) {
         for (index, entry) in entries.enumerated() where entry.known.status != .ended {
             let successors = entries.filter {
-                $0.kind == entry.kind && $0.known.prefix != entry.known.prefix
-                    && $0.isFromDefaultRouter
+                $0.mayReplace(entry) && $0.isFromDefaultRouter
                     && $0.known.status == .preferred && now < $0.preferredUntil
             }
             let leftOutSince =

@@ -9,8 +9,14 @@ package struct RouterAdvertisement: Hashable, Sendable {
         package let network: CIDR
         package let validSeconds: UInt32
         package let preferredSeconds: UInt32
+        /// The A flag: guests make addresses in the prefix (RFC 4862 section 5.5.3).
+        package let isAutonomous: Bool
 
-        package init(_ network: CIDR, validSeconds: UInt32, preferredSeconds: UInt32) {
+        package init(
+            _ network: CIDR, validSeconds: UInt32, preferredSeconds: UInt32,
+            isAutonomous: Bool = true
+        ) {
+            self.isAutonomous = isAutonomous
             self.network = network
             self.validSeconds = validSeconds
             self.preferredSeconds = preferredSeconds
@@ -66,9 +72,11 @@ package struct RouterAdvertisement: Hashable, Sendable {
     private static func prefix(in option: Octets) -> Prefix? {
         guard option.number(0, 2) == 3 << 8 | 4, let length = option.number(2, 1), length >= 48,
             let valid = option.number(4, 4), let preferred = option.number(8, 4),
-            preferred <= valid,
+            preferred <= valid, let flags = option.number(3, 1),
             let network = option.address(16, 16).flatMap({ CIDR($0, prefixLength: Int(length)) })
         else { return nil }
-        return Prefix(network, validSeconds: UInt32(valid), preferredSeconds: UInt32(preferred))
+        return Prefix(
+            network, validSeconds: UInt32(valid), preferredSeconds: UInt32(preferred),
+            isAutonomous: flags & 0x40 != 0)
     }
 }

@@ -38,7 +38,7 @@ package enum HostFrame: Hashable, Sendable {
     case routerLinks(Set<LinkPrefix.Link>)
 
     /// The version of this format; it has to be the same at both ends.
-    static let version: UInt8 = 12
+    static let version: UInt8 = 13
     /// A longer frame ends the stream. The largest possible guest takes 2 MiB.
     static let maximumOctets = 4 << 20
     /// The size of the header, which holds the length, the sequence number and the kind.

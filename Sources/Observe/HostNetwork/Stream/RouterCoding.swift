@@ -20,6 +20,7 @@ extension FrameWriter {
             writer.put(network: prefix.network)
             writer.put(prefix.validSeconds)
             writer.put(prefix.preferredSeconds)
+            writer.put(prefix.isAutonomous)
         }
     }
 }
@@ -49,7 +50,7 @@ extension FrameReader {
         let prefixes = try list { reader throws(FrameError) in
             RouterAdvertisement.Prefix(
                 try reader.network(), validSeconds: try reader.u32(),
-                preferredSeconds: try reader.u32())
+                preferredSeconds: try reader.u32(), isAutonomous: try reader.flag())
         }
         return RouterAdvertisement(router: router, isDefault: isDefault, prefixes: prefixes)
     }
