@@ -14,6 +14,8 @@ extension Configuration {
         package var reverseNetworks: [CIDR]?
         /// Networks longer than /24 get zones of their own (RFC 2317).
         package var usesRFC2317 = false
+        /// Such zones whose names are given, sorted by name.
+        package var classlessZones: [ReverseZone] = []
         /// The zone that lists the others for secondaries (RFC 9432).
         package var catalog: DomainName?
         /// TTLs, and the timers of the SOA.

@@ -53,6 +53,8 @@ extension ClusterSettings {
         }
         table.set("reserved_names", list: naming.reservedNames.sorted())
         table.set("rfc2317", isClassless, default: false)
+        table.set(
+            "classless_zones", pairs: classlessZones.map { ("\($0.network)", $0.apex.undotted) })
         table.set("catalog", text: zones.catalog)
         table.set("contact", text: zones.contact?.written)
         for (time, usual) in zip(zones.times.byKey, ZoneSettings.Times().byKey) {

@@ -23,6 +23,7 @@ extension ClusterSettings {
             "brake.percent": "\(brake.percent)",
         ]
         for (key, seconds) in zones.times.byKey { lines["dns.\(key)"] = "\(seconds)" }
+        for zone in classlessZones { lines["dns.classless_zones.\(zone.network)"] = "\(zone.apex)" }
         for server in zones.nameServers {
             lines["dns.name_servers.\(server.name)"] =
                 server.addresses.isEmpty ? "no addresses" : Self.list(server.addresses)

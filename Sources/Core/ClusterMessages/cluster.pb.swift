@@ -6047,6 +6047,12 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
   /// Clears the value of `firstZone`. Subsequent reads from it will return its default value.
   package mutating func clearFirstZone() {_uniqueStorage()._firstZone = nil}
 
+  /// Reverse zones (RFC 2317) whose names are given. From level 9 on.
+  package var classlessZones: [MessageSettings.ClasslessZone] {
+    get {_storage._classlessZones}
+    set {_uniqueStorage()._classlessZones = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Translation: Sendable {
@@ -6291,6 +6297,20 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
     fileprivate var _domain: String? = nil
     fileprivate var _group: String? = nil
     fileprivate var _zone: String? = nil
+  }
+
+  package nonisolated struct ClasslessZone: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var apex: String = String()
+
+    package var network: String = String()
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
   }
 
   package init() {}
@@ -17469,7 +17489,7 @@ nonisolated extension MessageMappingOverride: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Settings"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}zones\0\u{1}mappings\0\u{3}reserved_names\0\u{3}withdraws_stopped\0\u{1}skipped\0\u{1}translations\0\u{3}reverse_networks\0\u{3}is_classless\0\u{3}name_servers\0\u{1}contact\0\u{1}times\0\u{3}grace_seconds\0\u{1}providers\0\u{1}brake\0\u{1}subnets\0\u{3}restricts_claims\0\u{3}added_networks\0\u{2}\u{d}catalog\0\u{2}\u{14}guests\0\u{4}V\u{2}ipam_servers\0\u{4}H\u{3}inherits_ipv4_names\0\u{3}uses_host_names\0\u{4}w\u{1}first_zone\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}zones\0\u{1}mappings\0\u{3}reserved_names\0\u{3}withdraws_stopped\0\u{1}skipped\0\u{1}translations\0\u{3}reverse_networks\0\u{3}is_classless\0\u{3}name_servers\0\u{1}contact\0\u{1}times\0\u{3}grace_seconds\0\u{1}providers\0\u{1}brake\0\u{1}subnets\0\u{3}restricts_claims\0\u{3}added_networks\0\u{2}\u{d}catalog\0\u{2}\u{14}guests\0\u{4}V\u{2}ipam_servers\0\u{4}H\u{3}inherits_ipv4_names\0\u{3}uses_host_names\0\u{4}w\u{1}first_zone\0\u{4}M\u{6}classless_zones\0")
 
   fileprivate class _StorageClass {
     var _zones: [String] = []
@@ -17495,6 +17515,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
     var _ipamServers: [MessageSettings.Provider] = []
     var _addedNetworks: [MessageAddedNetwork] = []
     var _firstZone: String? = nil
+    var _classlessZones: [MessageSettings.ClasslessZone] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -17528,6 +17549,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
       _ipamServers = source._ipamServers
       _addedNetworks = source._addedNetworks
       _firstZone = source._firstZone
+      _classlessZones = source._classlessZones
     }
   }
 
@@ -17569,6 +17591,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
         case 400: try { try decoder.decodeSingularBoolField(value: &_storage._inheritsIpv4Names) }()
         case 401: try { try decoder.decodeSingularBoolField(value: &_storage._usesHostNames) }()
         case 520: try { try decoder.decodeSingularStringField(value: &_storage._firstZone) }()
+        case 917: try { try decoder.decodeRepeatedMessageField(value: &_storage._classlessZones) }()
         default: break
         }
       }
@@ -17650,6 +17673,9 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
       try { if let v = _storage._firstZone {
         try visitor.visitSingularStringField(value: v, fieldNumber: 520)
       } }()
+      if !_storage._classlessZones.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._classlessZones, fieldNumber: 917)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -17682,6 +17708,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
         if _storage._ipamServers != rhs_storage._ipamServers {return false}
         if _storage._addedNetworks != rhs_storage._addedNetworks {return false}
         if _storage._firstZone != rhs_storage._firstZone {return false}
+        if _storage._classlessZones != rhs_storage._classlessZones {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -18118,6 +18145,41 @@ nonisolated extension MessageSettings.Subnet: SwiftProtobuf.Message, SwiftProtob
     if lhs.ranges != rhs.ranges {return false}
     if lhs.dhcpRanges != rhs.dhcpRanges {return false}
     if lhs._zone != rhs._zone {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageSettings.ClasslessZone: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageSettings.protoMessageName + ".ClasslessZone"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}apex\0\u{1}network\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.apex) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.network) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.apex.isEmpty {
+      try visitor.visitSingularStringField(value: self.apex, fieldNumber: 1)
+    }
+    if !self.network.isEmpty {
+      try visitor.visitSingularStringField(value: self.network, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageSettings.ClasslessZone, rhs: MessageSettings.ClasslessZone) -> Bool {
+    if lhs.apex != rhs.apex {return false}
+    if lhs.network != rhs.network {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -353,6 +353,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// The state knows which copies at secondaries are its own, and what each secondary has.
     package var knowsOwnCopies: Bool { level >= Level.v090 }
 
+    /// A classless reverse zone may have any label, such as "0-31", and not only one like "0/27".
+    package var namesClasslessZones: Bool { level >= Level.v090 }
+
     /// An import of entries records its DHCP pools in the same edit.
     package var importsPools: Bool { level >= Level.v090 }
 

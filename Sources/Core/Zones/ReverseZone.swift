@@ -36,10 +36,10 @@ extension DomainName {
 extension IPAddress {
     /// The address that belongs to a name of the reverse tree, also in a classless zone (RFC 2317
     /// section 4); `nil` for any other name.
-    package init?(reverseName name: DomainName) {
+    package init?(reverseName name: DomainName, by rules: DerivationRules = .latest) {
         if name.isAtOrBelow(.inAddrArpa) {
             var texts = name.labels.dropLast(2).map { String(decoding: $0, as: UTF8.self) }
-            if texts.count == 5, texts[1].contains("/") { texts.remove(at: 1) }
+            if texts.count == 5, ClasslessName.isLabel(texts[1], by: rules) { texts.remove(at: 1) }
             let octets = texts.reversed().compactMap { UInt8($0) }
             guard texts.count == 4, octets.count == 4 else { return nil }
             self.init(octets: octets)
@@ -79,11 +79,14 @@ package struct ReverseZone: Hashable, Sendable {
     /// its prefix; an IPv4 network smaller than a /24 lies in the zone of its /24, or has a zone of
     /// its own under it when `isClassless` (RFC 2317 section 4). A zone below another one is
     /// left out, since the outer one has room for its names. Sorted by name.
+    ///
+    /// - Parameter named: classless zones with given names, in place of those of their networks.
     package static func covering(
-        _ networks: some Sequence<CIDR>, isClassless: Bool, by rules: DerivationRules = .latest
+        _ networks: some Sequence<CIDR>, isClassless: Bool, named: [ReverseZone] = [],
+        by rules: DerivationRules = .latest
     ) throws(ReverseZoneError) -> [ReverseZone] {
-        var zones: Set<ReverseZone> = []
-        for network in networks {
+        var zones = Set(named)
+        for network in networks where !named.contains(where: { $0.network.contains(network) }) {
             guard !isTooWide(network, by: rules) else { throw .wholeTree(network) }
             zones.formUnion(cut(network, isClassless: isClassless))
             guard zones.count <= comparedLimit else {
@@ -145,11 +148,21 @@ package struct ReverseZone: Hashable, Sendable {
 }
 
 extension ReverseZone {
-    /// The zone of a name such as "64/26.2.0.192.in-addr.arpa." (RFC 2317); `nil` for any other.
-    package init?(classless apex: DomainName) {
+    /// The zone of a name such as "64/26.2.0.192.in-addr.arpa." or "64-127.2.0.192.in-addr.arpa."
+    /// (RFC 2317); `nil` for a name that does not tell a network.
+    package init?(classless apex: DomainName, by rules: DerivationRules = .latest) {
         let labels = apex.labels.map { String(decoding: $0, as: UTF8.self) }
-        guard labels.count == 6, apex.isAtOrBelow(.inAddrArpa), labels[0].contains("/"),
-            let network = CIDR(labels.prefix(4).reversed().joined(separator: "."))
+        guard labels.count == 6, apex.isAtOrBelow(.inAddrArpa),
+            let network = labels[0].contains("/")
+                ? CIDR(labels.prefix(4).reversed().joined(separator: "."))
+                : ClasslessName(apex, by: rules)?.network
+        else { return nil }
+        self.init(apex: apex, network: network)
+    }
+
+    /// A classless zone with a given name; `nil` unless the network is a part of that name's /24.
+    package init?(classless apex: DomainName, of network: CIDR) {
+        guard network.prefixLength > 24, ClasslessName(apex)?.block.contains(network) == true
         else { return nil }
         self.init(apex: apex, network: network)
     }

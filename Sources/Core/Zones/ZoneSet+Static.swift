@@ -69,6 +69,7 @@ extension ZoneSet {
     /// Replaces all static records and zones, before `restore`.
     package mutating func adopt(_ statics: StaticRecords) {
         self.statics = statics
+        reindexAddresses()
     }
 
     /// Adds or changes a static zone; `nil` removes it. Takes effect at `configure`.

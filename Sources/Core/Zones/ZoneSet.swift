@@ -310,6 +310,7 @@ extension ZoneSet {
         let standIns = settings.publishesHosts ? hosts.filter(\.isAnswering) : []
         let servers = settings.nameServers.isEmpty ? standIns : settings.nameServers
         self.settings = settings
+        reindexAddresses()
         reverseZones = ReverseIndex(settings.reverse)
         configuredApexes = Set(settings.forward + settings.reverse.map(\.apex))
         catalog = nil

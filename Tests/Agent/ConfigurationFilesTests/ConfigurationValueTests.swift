@@ -34,6 +34,7 @@ import Testing
         "mapping.\"example.com\".reverse = false",
         "dns.catalog = \"catalog.invalid\"", "dns.zones = [\"com\"]",
         "dns.reverse_zones = [\"10.0.0.0/8\"]", "dns.rfc2317 = true",
+        "dns.classless_zones.\"192.0.2.0/27\" = \"0-31\"",
         "dns.ttl_guest = 61", "dns.ttl_static = 301", "dns.ttl_ns = 3601",
         "dns.soa_refresh = 301", "dns.soa_retry = 61", "dns.soa_expire = 1209601",
         "dns.soa_minimum = 11", "dns.contact = \"admin@example.com\"",
@@ -129,7 +130,7 @@ import Testing
         let elsewhere = Self.elsewhere
         for key in ConfigurationKey.all where key.support != .waiting {
             let prefix = key.name.replacing("<domain>", with: "\"example.com\"")
-                .replacing("<name>", with: "")
+                .replacing("<name>", with: "").replacing("<network>", with: "")
             let isSampled =
                 Self.samples.contains { $0.hasPrefix(prefix) } || key.name.hasPrefix("network.")
                 || ["dns.powerdns.", "dns.rfc2136."].contains { section in
@@ -201,6 +202,14 @@ import Testing
         ),
         ("stopped = \"drop\"", "stopped: found the text \"drop\", wanted \"keep\" or \"withdraw\""),
         ("proxmox.fingerprint = \"AB\"", "proxmox.fingerprint: wanted the SHA-256"),
+        (
+            "dns.classless_zones.\"192.0.2.0/24\" = \"a\"",
+            "dns.classless_zones.\"192.0.2.0/24\": wanted an IPv4 network smaller"
+        ),
+        (
+            "dns.classless_zones.\"192.0.2.0/27\" = \"a.3.0.192.in-addr.arpa\"",
+            "dns.classless_zones.\"192.0.2.0/27\": found \"a.3.0.192.in-addr.arpa\", wanted"
+        ),
         ("proxmox.fingerprint = []", "proxmox.fingerprint: found an empty list"),
         (
             "proxmox.fingerprint = [\"\(String(repeating: "AB", count: 32))\", \"AB\"]",

@@ -62,6 +62,32 @@ import Zones
         #expect(zone.owner(of: address).description == "70.64/26.2.0.192.in-addr.arpa.")
     }
 
+    @Test(
+        arguments: [
+            ("0/27", 0...31), ("0-31", 0...31), ("0-27", 0...31), ("64-26", 64...127),
+            ("24-27", 24...27), ("10-20", 10...20), ("255-32", 255...255), ("0-24", 0...255),
+            ("customer1", nil), ("9-3", nil),
+        ] as [(String, ClosedRange<UInt8>?)])
+    func aLabelMayTellTheAddresses(label: String, octets: ClosedRange<UInt8>?) throws {
+        let apex = try #require(DomainName("\(label).2.0.192.in-addr.arpa"))
+        #expect(try #require(ClasslessName(apex)).octets == octets)
+    }
+
+    @Test func aGivenNameTakesThePlaceOfTheUsualZone() throws {
+        let network = try #require(CIDR("192.0.2.64/26"))
+        let apex = try #require(DomainName("customer1.2.0.192.in-addr.arpa"))
+        let zone = try #require(ReverseZone(classless: apex, of: network))
+        for isClassless in [false, true] {
+            let zones = try ReverseZone.covering([network], isClassless: isClassless, named: [zone])
+            #expect(zones == [zone])
+        }
+        let owner = zone.owner(of: network.network)
+        #expect(IPAddress(reverseName: owner) == network.network)
+        #expect(IPAddress(reverseName: owner, by: DerivationRules(level: Level.v080)) == nil)
+        #expect(
+            DomainName("1.5.2.0.192.in-addr.arpa").flatMap { IPAddress(reverseName: $0) } == nil)
+    }
+
     @Test func zonesInsideOthersAreLeftOut() throws {
         #expect(
             try apexes(["10.0.5.0/24", "10.0.0.0/8", "10.1.0.0/15"]) == ["10.in-addr.arpa."])

@@ -27,6 +27,7 @@ extension ClusterSettings {
             ?? Set(configuration.mappings.filter(\.hasReverse).flatMap(\.networks)).sorted()
         networks = configuration.networks
         isClassless = configuration.zones.usesRFC2317
+        classlessZones = configuration.zones.classlessZones
         brake.count = configuration.brake.count
         brake.percent = configuration.brake.percent
         addProviders(of: configuration)

@@ -33,7 +33,7 @@ extension ConfigurationDecoder {
     /// Reports reverse zones that cover others' networks, or too many. `dns.reverse_zones` was
     /// checked when it was read; without it, the mappings' networks count.
     mutating func checkReverseZones() {
-        warnOfPrivateClassless()
+        warnOfClassless()
         if let networks = configuration.zones.reverseNetworks {
             if let error = reverseZoneError(networks) {
                 report(document.section("dns"), "reverse_zones", "\(error)")
@@ -56,14 +56,26 @@ extension ConfigurationDecoder {
         }
     }
 
-    /// Warns if `dns.rfc2317`, which a small public network needs, also changes a private one.
-    private mutating func warnOfPrivateClassless() {
+    /// Warns if a zone of `dns.classless_zones` is not served, and if `dns.rfc2317`, which a small
+    /// public network needs, also changes a private one.
+    private mutating func warnOfClassless() {
         let networks =
             configuration.zones.reverseNetworks
             ?? configuration.mappings.filter(\.hasReverse).flatMap(\.networks)
-        let zones = try? ReverseZone.covering(
-            networks, isClassless: configuration.zones.usesRFC2317)
-        let classless = (zones ?? []).filter { ReverseZone(classless: $0.apex) != nil }
+        let named = configuration.zones.classlessZones
+        let zones =
+            (try? ReverseZone.covering(
+                networks, isClassless: configuration.zones.usesRFC2317, named: named)) ?? []
+        for zone in named where !zones.contains(zone) {
+            guard let outer = zones.first(where: { $0.network.contains(zone.network) }) else {
+                continue
+            }
+            warn(
+                document.section("dns").section("classless_zones"), "\(zone.network)",
+                "has no effect, since the zone \(outer.apex) covers this network; list only the "
+                    + "networks that you own in dns.reverse_zones, and name each small one here")
+        }
+        let classless = zones.filter { ClasslessName($0.apex) != nil && !named.contains($0) }
         guard let zone = classless.first(where: { AddressClass.isPrivate($0.network.network) }),
             classless.contains(where: { !AddressClass.isPrivate($0.network.network) })
         else { return }
@@ -80,7 +92,8 @@ extension ConfigurationDecoder {
         do {
             _ = try ReverseZone.covering(
                 networks.filter { !ReverseZone.isTooWide($0) },
-                isClassless: configuration.zones.usesRFC2317)
+                isClassless: configuration.zones.usesRFC2317,
+                named: configuration.zones.classlessZones)
             return nil
         } catch {
             return error

@@ -49,7 +49,7 @@ extension ConfigurationDecoder {
         guard let elements = section.elements("zones") else { return nil }
         var zones: Set<DomainName> = []
         for (text, line) in section.texts("zones") {
-            guard let zone = zoneName(text) else {
+            guard let zone = zoneName(text) ?? classlessName(text) else {
                 report(section, "zones", line: line, Self.wantedZone(text))
                 continue
             }

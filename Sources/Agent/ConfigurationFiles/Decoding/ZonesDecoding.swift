@@ -13,6 +13,7 @@ extension ConfigurationDecoder {
         zones.firstApex = firstWritten(of: zones.apexes, section)
         warnOfTopLevel(zones.apexes, section)
         zones.reverseNetworks = reverseNetworks(section)
+        zones.classlessZones = classlessZones(section.section("classless_zones"))
         ConfigurationKey.dns.read(section, into: &zones)
         zones.catalog = catalog(section, beside: zones.apexes)
         zones.contact = contact(section) ?? zones.contact
@@ -81,6 +82,43 @@ extension ConfigurationDecoder {
                     + "/\(network.shortestReversePrefixLength)")
         }
         return networks
+    }
+
+    /// Decodes `dns.classless_zones`. A name may be given whole, or as its first label.
+    private mutating func classlessZones(_ section: ConfigurationSection) -> [ReverseZone] {
+        var zones: [ReverseZone] = []
+        for entry in section.entries {
+            guard let text = entry.node.text else { continue }
+            guard let network = CIDR(entry.key), network.network.isIPv4, network.prefixLength > 24,
+                let parent = DomainName(reverseOf: network.network).parent
+            else {
+                report(
+                    section, entry.key, line: entry.line,
+                    "wanted an IPv4 network smaller than /24 as the key, such as \"192.0.2.0/27\"")
+                continue
+            }
+            let apex = classlessName(text.contains(".") ? text : "\(text).\(parent)")
+            guard let zone = apex.flatMap({ ReverseZone(classless: $0, of: network) }) else {
+                report(
+                    section, entry.key, line: entry.line,
+                    "found \"\(text.prefix(80))\", wanted the zone that is delegated to you, such "
+                        + "as 0-31.\(parent.undotted); its first label must not be a number")
+                continue
+            }
+            if let other = zones.first(where: { $0.apex == zone.apex || $0.network == network }) {
+                report(
+                    section, entry.key, line: entry.line,
+                    "\(other.network) has the zone \(other.apex) already; remove one of them")
+            }
+            zones.append(zone)
+        }
+        return zones.sorted { $0.apex < $1.apex }
+    }
+
+    /// Reads the name of a classless reverse zone, which may have a slash.
+    func classlessName(_ text: String) -> DomainName? {
+        guard zoneName(String(text.map { $0 == "/" ? "-" : $0 })) != nil else { return nil }
+        return DomainName(text).flatMap { ClasslessName($0)?.apex }
     }
 
     /// The catalog zone, which must not be within another zone or contain one.

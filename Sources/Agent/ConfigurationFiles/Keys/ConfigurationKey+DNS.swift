@@ -14,6 +14,10 @@ extension ConfigurationKey {
                 "dns.rfc2317", \.usesRFC2317, .boolean,
                 "Give IPv4 networks smaller than /24 their own reverse zones."),
             Setting(
+                "dns.classless_zones.<network>", .text, default: "(none)",
+                "The reverse zone that is delegated to you for a network smaller than /24, such "
+                    + "as 0-31.2.0.192.in-addr.arpa."),
+            Setting(
                 "dns.catalog", .text, default: "(none)", "The name of a catalog zone (RFC 9432)."),
             Setting("dns.ttl_guest", \.times.guest, .ttl, "TTL of guests' records."),
             Setting("dns.ttl_static", \.times.fixed, .ttl, "TTL of your own records."),

@@ -60,7 +60,9 @@ extension ZoneUpdate {
             }
             let isNeeded =
                 step.kind != .add || wider.mayAdd(step.key.type, at: name, in: state.zones)
-            if isNeeded, wider.mayWrite(type, at: name, in: zone) { continue }
+            if isNeeded, wider.mayWrite(type, at: name, in: zone, by: state.zones.rules) {
+                continue
+            }
             if let network = Self.network(of: name, in: state) {
                 wider.networks.append(network)
             } else {
@@ -71,7 +73,9 @@ extension ZoneUpdate {
                     wider.subtrees = key.subtrees + [zone]
                 }
             }
-            guard wider.mayWrite(type, at: name, in: zone) else { return key }
+            guard wider.mayWrite(type, at: name, in: zone, by: state.zones.rules) else {
+                return key
+            }
         }
         // An update can consist of prerequisites alone.
         if !wider.apexes(in: state.zones).contains(zone) { wider.subtrees.append(zone) }

@@ -127,7 +127,8 @@ extension EditPlan {
     /// zones, it becomes the entry's second name; at level 5 it renames the entry. Any other target
     /// leaves the entry unchanged.
     private mutating func followPointer(_ key: RecordSetKey) {
-        guard let address = IPAddress(reverseName: key.owner).map({ ScopedAddress($0) }),
+        let pointed = IPAddress(reverseName: key.owner, by: state.rules)
+        guard let address = pointed.map({ ScopedAddress($0) }),
             entries[address] == nil, let entry = state.ownEntry(at: address),
             let former = entry.reverseName ?? entry.name,
             state.zones.statics.sets[key]?.data == [former.wire],

@@ -61,7 +61,7 @@ struct ChangeMoment {
             if [.a, .aaaa].contains(set.key.type) {
                 address = IPAddress(octets: data)
             } else if set.key.type == .ptr, present == nil, let target = DomainName(wire: data) {
-                address = IPAddress(reverseName: name)
+                address = IPAddress(reverseName: name, by: state.rules)
                 name = target
             } else {
                 return nil

@@ -21,6 +21,7 @@ extension ClusterSettings {
         reverseNetworks = try FieldReading.networks(
             message.reverseNetworks, "settings.reverse_networks")
         isClassless = message.isClassless
+        classlessZones = try message.classlessZones.map(ReverseZone.init)
         graceSeconds = message.graceSeconds
         zones.contact = try ZoneSettings.Mailbox(fieldText: message.contact)
         zones.times = ZoneSettings.Times(message.times)
@@ -60,6 +61,7 @@ extension ClusterSettings {
         message.translations = naming.selection.translations.map(\.message)
         message.reverseNetworks = reverseNetworks.map(\.description)
         message.isClassless = isClassless
+        message.classlessZones = classlessZones.map(\.message)
         message.graceSeconds = graceSeconds
         message.contact = zones.contact?.text ?? ""
         message.times = zones.times.message
@@ -223,5 +225,22 @@ extension ZoneSettings.Mailbox {
             fieldText.hasSuffix(".")
             ? .name(try FieldReading.name(fieldText, "settings.contact"))
             : .inEachZone(try FieldReading.valid(HostLabel(fieldText), "settings.contact"))
+    }
+}
+
+extension ReverseZone {
+    fileprivate init(_ message: MessageSettings.ClasslessZone) throws(ClusterStateError) {
+        let field = "settings.classless_zones"
+        let zone = ReverseZone(
+            classless: try FieldReading.name(message.apex, field),
+            of: try FieldReading.network(message.network, field))
+        self = try FieldReading.valid(zone, field)
+    }
+
+    fileprivate var message: MessageSettings.ClasslessZone {
+        var message = MessageSettings.ClasslessZone()
+        message.apex = apex.description
+        message.network = network.description
+        return message
     }
 }

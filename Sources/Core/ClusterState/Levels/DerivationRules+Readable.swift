@@ -111,6 +111,7 @@ extension DerivationRules {
         if !givesViews {
             readable.providers = readable.providers.filter { $0.value.view == nil }
         }
+        if !namesClasslessZones { readable.classlessZones = [] }
         readable.reverseNetworks.removeAll { network in
             ReverseZone.isTooWide(network, by: self) && !ReverseZone.isTooWide(network)
         }

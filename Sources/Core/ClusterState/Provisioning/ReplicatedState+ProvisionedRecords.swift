@@ -98,7 +98,9 @@ extension ReplicatedState {
 
     /// The MAC address that has a claim on the address in a record; `nil` if none has.
     private func mac(behind key: RecordSetKey, _ data: [UInt8]) -> MACAddress? {
-        let address = key.type == .ptr ? IPAddress(reverseName: key.owner) : IPAddress(octets: data)
+        let address =
+            key.type == .ptr
+            ? IPAddress(reverseName: key.owner, by: rules) : IPAddress(octets: data)
         guard let address, key.type != .srv, key.type != .cname else { return nil }
         let reserved = rules.sharesAddressTable ? reservations(of: ScopedAddress(address)) : []
         return claimTable.claim(on: ScopedAddress(address))?.key.mac

@@ -6,15 +6,21 @@ import Zones
 
 extension ProviderView {
     /// Whether a reverse name lies in a network that this view translates addresses into.
-    func isOfTranslation(_ name: DomainName) -> Bool {
-        guard !selection.translations.isEmpty, let address = IPAddress(reverseName: name) else {
+    func isOfTranslation(_ name: DomainName, by rules: DerivationRules) -> Bool {
+        guard !selection.translations.isEmpty, let address = IPAddress(reverseName: name, by: rules)
+        else {
             return false
         }
         return selection.translations.contains { $0.published.contains(address) }
     }
 
     /// Whether a reverse zone may hold PTR records of this view's translated addresses.
-    func hasTranslations(in zone: DomainName) -> Bool {
+    func hasTranslations(in zone: DomainName, by rules: DerivationRules) -> Bool {
+        if rules.namesClasslessZones, let block = ClasslessName(zone)?.block {
+            return selection.translations.contains {
+                $0.published.contains(block) || block.contains($0.published)
+            }
+        }
         let isIPv4 = zone.isAtOrBelow(.inAddrArpa)
         guard isIPv4 || zone.isAtOrBelow(.ip6Arpa) else { return false }
         // The reverse name of the zone's first address; a classless zone has one more label.
@@ -25,7 +31,7 @@ extension ProviderView {
         {
             name = longer
         }
-        return isOfTranslation(name)
+        return isOfTranslation(name, by: rules)
             || selection.translations.contains {
                 DomainName(reverseOf: $0.published.network).isAtOrBelow(zone)
             }
@@ -42,14 +48,21 @@ extension ProviderView {
 
     /// The owner of an address's PTR record at the provider: in a classless zone if there is one
     /// (RFC 2317 section 4). `nil` if the address lies in none of the zones.
-    func pointerOwner(of address: IPAddress) -> DomainName? {
+    ///
+    /// A zone whose label tells no addresses gets those of its /24 that no other zone holds.
+    func pointerOwner(of address: IPAddress, by rules: DerivationRules) -> DomainName? {
         for zone in zones where zone.labels.first?.contains(UInt8(ascii: "/")) == true {
             guard ReverseZone(classless: zone)?.network.contains(address) == true,
                 let octet = address.octets.last
             else { continue }
             return DomainName(label: "\(octet)".utf8, in: zone)
         }
-        let owner = DomainName(reverseOf: address)
-        return holds(owner) ? owner : nil
+        let named = rules.namesClasslessZones ? zones.compactMap { ClasslessName($0) } : []
+        let owner = { (isRange: Bool) in
+            named.filter { ($0.octets != nil) == isRange }.compactMap { $0.owner(of: address) }
+                .first
+        }
+        let plain = DomainName(reverseOf: address)
+        return owner(true) ?? (holds(plain) ? plain : owner(false))
     }
 }

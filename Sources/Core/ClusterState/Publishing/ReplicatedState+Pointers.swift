@@ -29,8 +29,8 @@ extension ReplicatedState {
 
     /// The PTR set that a provider gets at a name where our own zones have nothing.
     func translatedPointer(_ key: RecordSetKey, in view: ProviderView?) -> RecordSet? {
-        guard let view, key.type == .ptr, view.isOfTranslation(key.owner),
-            let address = IPAddress(reverseName: key.owner),
+        guard let view, key.type == .ptr, view.isOfTranslation(key.owner, by: rules),
+            let address = IPAddress(reverseName: key.owner, by: rules),
             pointerOwner(of: address, in: view) == key.owner
         else { return nil }
         return pointer(at: key.owner, to: address, in: view)
@@ -40,7 +40,7 @@ extension ReplicatedState {
     /// the address is not translated, or the provider does not get it.
     func translatedKey(of key: RecordSetKey, in view: ProviderView?) -> RecordSetKey? {
         guard let view, key.type == .ptr, !view.selection.translations.isEmpty,
-            let address = IPAddress(reverseName: key.owner),
+            let address = IPAddress(reverseName: key.owner, by: rules),
             let published = view.published(for: address), published != address
         else { return nil }
         return pointerOwner(of: published, in: view).map { RecordSetKey(owner: $0, type: .ptr) }
@@ -50,7 +50,7 @@ extension ReplicatedState {
     /// in the provider's.
     private func pointerOwner(of address: IPAddress, in view: ProviderView) -> DomainName? {
         if let owner = zones.pointerOwner(of: address), view.holds(owner) { return owner }
-        return view.pointerOwner(of: address)
+        return view.pointerOwner(of: address, by: rules)
     }
 
     /// Whether a record set may be skipped if the provider has no zone for it: true for the PTR set

@@ -48,7 +48,7 @@ extension ReplicatedState {
             return false
         }
         return zones.holds(name) || zones.zones.keys.contains { $0.isAtOrBelow(name) }
-            || settings.providers[provider]?.view?.hasTranslations(in: name) ?? false
+            || settings.providers[provider]?.view?.hasTranslations(in: name, by: rules) ?? false
     }
 
     /// Whether a person has approved writing to a zone of a provider, or the settings do.
@@ -178,7 +178,7 @@ extension ReplicatedState {
         }
         return view?.holds(key.owner) ?? true
             && (zones.holds(key.owner)
-                || key.type == .ptr && view?.isOfTranslation(key.owner) ?? false)
+                || key.type == .ptr && view?.isOfTranslation(key.owner, by: rules) ?? false)
     }
 }
 

@@ -16,6 +16,8 @@ package struct ClusterSettings: Hashable, Sendable {
     package var reverseNetworks: [CIDR] = []
     /// IPv4 networks smaller than a /24 have a reverse zone of their own (RFC 2317).
     package var isClassless = false
+    /// The classless reverse zones whose names are given, sorted. From level 9 on.
+    package var classlessZones: [ReverseZone] = []
     /// How long a guest keeps its records after it was proven to be destroyed.
     package var graceSeconds: UInt64 = 600
     /// The providers that the zones are written to, by name ("powerdns").
@@ -46,7 +48,8 @@ package struct ClusterSettings: Hashable, Sendable {
         resolved.rules = rules
         resolved.forward = naming.zones
         resolved.reverse = try ReverseZone.covering(
-            reverseNetworks, isClassless: isClassless, by: rules)
+            reverseNetworks, isClassless: isClassless,
+            named: rules.namesClasslessZones ? classlessZones : [], by: rules)
         resolved.reservedNames = rules.guardsDiscoveryNames ? naming.reservedNames : []
         resolved.brake = brake
         resolved.isForProviders = !providers.isEmpty

@@ -50,7 +50,9 @@ package struct ImportedLeases {
     /// Whether a PTR set belongs to a DHCP lease. ISC dhcpd does not mark PTR records, so this
     /// checks the name that they point to.
     private func pointsToLease(_ set: RecordSet) -> Bool {
-        guard let name = set.pointee, let address = IPAddress(reverseName: set.key.owner) else {
+        guard let name = set.pointee,
+            let address = IPAddress(reverseName: set.key.owner, by: zones.rules)
+        else {
             return false
         }
         let keyed = zones.provisioned.keyed.byName[name] ?? []
@@ -61,7 +63,9 @@ package struct ImportedLeases {
 
     /// Whether a client has given the name in a PTR record another address.
     private func isOutdated(_ set: RecordSet) -> Bool {
-        guard let name = set.pointee, let address = IPAddress(reverseName: set.key.owner) else {
+        guard let name = set.pointee,
+            let address = IPAddress(reverseName: set.key.owner, by: zones.rules)
+        else {
             return false
         }
         let keyed = zones.provisioned.keyed[RecordSetKey(owner: name, type: address.recordType)]
@@ -77,7 +81,8 @@ package struct ImportedLeases {
         let mayHave = { (sets: [RecordSet], zone: DomainName) in
             (apexes.contains(zone) || key.subtrees.contains(where: zone.isAtOrBelow))
                 && sets.map(\.key).allSatisfy {
-                    key.mayWrite($0.type, at: $0.owner, in: zone) && !state.isBarredToKeys($0.owner)
+                    key.mayWrite($0.type, at: $0.owner, in: zone, by: zones.rules)
+                        && !state.isBarredToKeys($0.owner)
                 }
         }
         var given = byName.filter { mayHave($0.value, apex) }

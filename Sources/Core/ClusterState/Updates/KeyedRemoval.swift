@@ -24,7 +24,7 @@ package struct KeyedRemoval: Hashable, Sendable {
         }
         let sets = Dictionary(uniqueKeysWithValues: all.map { ($0.records.key, $0) })
         let outlived = Set(sets.keys.filter { isOutlived($0, among: sets) })
-        let living = livingNames(among: sets.filter { !outlived.contains($0.key) })
+        let living = livingNames(among: sets.filter { !outlived.contains($0.key) }, by: state.rules)
         let isOld = { (key: RecordSetKey) in !living.contains(key.owner) || outlived.contains(key) }
         let isSelected = { (name: DomainName) in
             names.isEmpty && records.isEmpty ? name.isAtOrBelow(zone) : names.contains(name)
@@ -36,7 +36,7 @@ package struct KeyedRemoval: Hashable, Sendable {
             lost[set.key, default: []] += set.data
         }
         for (key, set) in sets where key.type == .ptr && !living.contains(key.owner) {
-            guard let address = IPAddress(reverseName: key.owner) else { continue }
+            guard let address = IPAddress(reverseName: key.owner, by: state.rules) else { continue }
             let data = set.records.data.filter { data in
                 guard let name = DomainName(wire: data) else { return false }
                 let forward = RecordSetKey(owner: name, type: address.recordType)
@@ -65,11 +65,14 @@ package struct KeyedRemoval: Hashable, Sendable {
 
     /// The names to spare because they were written after `untilSeconds`. Clients renew only part
     /// of a lease, so one fresh set keeps both a name and the reverse names of its addresses.
-    private func livingNames(among sets: [RecordSetKey: KeyedSet]) -> Set<DomainName> {
+    private func livingNames(among sets: [RecordSetKey: KeyedSet], by rules: DerivationRules)
+        -> Set<DomainName>
+    {
         guard untilSeconds != nil else { return [] }
         var names = Set(sets.values.filter(isYoung).map(\.records.key.owner))
         let pairs = sets.flatMap { key, set -> [(name: DomainName, pointer: DomainName)] in
-            guard key.type == .ptr, let address = IPAddress(reverseName: key.owner) else {
+            guard key.type == .ptr, let address = IPAddress(reverseName: key.owner, by: rules)
+            else {
                 return []
             }
             return set.records.data.compactMap { DomainName(wire: $0) }.filter {

@@ -69,6 +69,7 @@ struct KeyedUndo {
         if present == nil, step.new == nil { return true }
         return present?.records == step.former?.records
             && present?.isImported == step.former?.isImported
-            && key?.mayWrite(type, at: name, in: zones.apex(of: name) ?? .root) == true
+            && key?.mayWrite(type, at: name, in: zones.apex(of: name) ?? .root, by: zones.rules)
+                == true
     }
 }

@@ -82,7 +82,7 @@ extension ReplicatedState {
             }
             guard step.isChange else { continue }
             let type = step.kind == .deleteName ? nil : step.key.type
-            guard key.mayWrite(type, at: name, in: update.zone) else {
+            guard key.mayWrite(type, at: name, in: update.zone, by: rules) else {
                 return .beyondRights(.nameNotGranted(name, type: type))
             }
             guard step.kind == .add else { continue }

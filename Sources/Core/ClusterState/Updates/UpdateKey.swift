@@ -56,7 +56,9 @@ package struct UpdateKey: Hashable, Sendable {
         zones.provisioned.keyed.all.filter { set in
             let key = set.records.key
             return set.keyName == name
-                && !mayWrite(key.type, at: key.owner, in: zones.apex(of: key.owner) ?? .root)
+                && !mayWrite(
+                    key.type, at: key.owner, in: zones.apex(of: key.owner) ?? .root, by: zones.rules
+                )
         }
     }
 
@@ -74,13 +76,17 @@ package struct UpdateKey: Hashable, Sendable {
     /// Whether it may change a set in a zone.
     ///
     /// - Parameter type: `nil` for all its own sets at the name.
-    package func mayWrite(_ type: RecordType?, at name: DomainName, in apex: DomainName) -> Bool {
+    package func mayWrite(
+        _ type: RecordType?, at name: DomainName, in apex: DomainName, by rules: DerivationRules
+    ) -> Bool {
         if let type, !types.contains(type) { return false }
         if type == .txt, isForChallenges, !name.isOfChallenge { return false }
         if name.isReverse {
             // It would stand beside a guest's PTR record.
             guard type != .cname else { return false }
-            let addresses = name.selfAndAncestors.compactMap { IPAddress(reverseName: $0) }
+            let addresses = name.selfAndAncestors.compactMap {
+                IPAddress(reverseName: $0, by: rules)
+            }
             if let address = addresses.first, networks.contains(where: { $0.contains(address) }) {
                 return true
             }

@@ -47,7 +47,8 @@ package struct KeyedRecords: Sendable {
     /// How many sets and bytes each TSIG key owns, keyed by its name.
     package private(set) var usage: [String: Usage] = [:]
     /// The A and AAAA sets that have each address.
-    package private(set) var addresses = AddressIndex<RecordSetKey>()
+    package var addresses: AddressIndex<RecordSetKey> { references.index }
+    var references = RecordAddresses()
 
     /// All sets, by name and then in the order in which they came.
     package var all: [KeyedSet] { byName.sorted { $0.key < $1.key }.flatMap(\.value) }
@@ -75,6 +76,6 @@ package struct KeyedRecords: Sendable {
         byName[key.owner] = sets.isEmpty ? nil : sets
         guard key.type == .a || key.type == .aaaa else { return }
         let present = self[key].flatMap(\.records.data)
-        addresses.replace(key, former, with: present)
+        references.replace(key, former, with: present)
     }
 }

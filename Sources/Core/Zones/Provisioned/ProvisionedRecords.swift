@@ -9,7 +9,8 @@ package struct ProvisionedRecords: Sendable {
     /// The types at each name, sorted.
     private var types: [DomainName: [RecordType]] = [:]
     /// The record sets that refer to each IP address.
-    package private(set) var addresses = AddressIndex<RecordSetKey>()
+    package var addresses: AddressIndex<RecordSetKey> { references.index }
+    var references = RecordAddresses()
     /// The sets made by dynamic updates; Foreman's sets take precedence over them.
     package var keyed = KeyedRecords()
 
@@ -33,7 +34,7 @@ package struct ProvisionedRecords: Sendable {
 
     /// Adds or replaces a set; `nil` removes it.
     package mutating func replace(_ key: RecordSetKey, with records: [[UInt8]]?) {
-        addresses.replace(key, data[key], with: records)
+        references.replace(key, data[key], with: records)
         data[key] = records
         var present = types(at: key.owner).filter { $0 != key.type }
         if records != nil { present = (present + [key.type]).sorted() }

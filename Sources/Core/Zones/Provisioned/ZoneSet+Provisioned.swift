@@ -39,6 +39,7 @@ extension ZoneSet {
     /// Sets the provisioned records from a snapshot, before `restore`.
     package mutating func adopt(_ provisioned: ProvisionedRecords) {
         self.provisioned = provisioned
+        reindexAddresses()
     }
 
     /// Why no set can be made for a host at a name; `nil` if one can.

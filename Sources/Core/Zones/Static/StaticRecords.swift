@@ -19,7 +19,8 @@ package struct StaticRecords: Sendable {
     /// The PTR records that follow from static service records.
     private(set) var services = ServiceNames()
     /// The static record sets that refer to each IP address.
-    package private(set) var addresses = AddressIndex<RecordSetKey>()
+    package var addresses: AddressIndex<RecordSetKey> { references.index }
+    var references = RecordAddresses()
 
     package init() {}
 
@@ -56,7 +57,7 @@ package struct StaticRecords: Sendable {
     /// Adds or replaces a set in the innermost zone that holds its name; `nil` removes it.
     package mutating func replace(_ key: RecordSetKey, with set: RecordSet?) {
         precondition(key.type != .soa, "an SOA set among static records at \(key.owner)")
-        addresses.replace(key, sets[key]?.data, with: set?.data)
+        references.replace(key, sets[key]?.data, with: set?.data)
         sets[key] = set
         var present = (types[key.owner] ?? []).filter { $0 != key.type }
         if set != nil {
