@@ -22,15 +22,24 @@ extension GuestMark {
     /// Describes, for messages, the owner of an object that has another cluster's mark.
     ///
     /// - Parameter cluster: that cluster's name at the server; `nil` if it is not known.
-    package func owner(in cluster: String? = nil) -> String {
+    private func owner(in cluster: String?) -> String {
         (isClaim ? "a claim" : "guest \(number)")
             + " of " + (cluster.map { "the cluster \($0)" } ?? "another pipam cluster")
     }
 
-    /// The advice shown when guests of two clusters have the same address, which is valid if their
-    /// networks are separate.
-    package static var remedyForSharedAddress: String {
-        "give one of the two another address, or, if both networks may have it, name a VRF for one "
-            + "of them under proxmox.routing_domains"
+    /// Why a guest cannot have an address that bears this mark of another cluster, with the remedy.
+    /// Two clusters may rightly have one address if their networks are separate.
+    ///
+    /// - Parameter hasSameMAC: the server shows the address with the MAC address of the guest.
+    package func obstacle(at server: String, in cluster: String? = nil, hasSameMAC: Bool) -> String
+    {
+        let start = "the address at \(server) belongs to \(owner(in: cluster))"
+        let shared =
+            "give one of the two another address, or, if both networks may have it, name a VRF for "
+            + "one of them under proxmox.routing_domains"
+        guard hasSameMAC else { return "\(start); \(shared)" }
+        return "\(start), which has the same MAC address and seems to have moved here; delete it "
+            + "in that cluster, and the address is free 10 minutes later; if pipam no longer runs "
+            + "there, delete the address in \(server); if both guests stay, \(shared)"
     }
 }

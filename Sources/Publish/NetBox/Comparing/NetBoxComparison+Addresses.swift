@@ -11,6 +11,11 @@ extension NetBoxRow {
 
     /// Whether the address has a role, such as anycast or VRRP, for which NetBox allows duplicates.
     var mayBeDouble: Bool { Self.sharedRoles.contains(role) }
+
+    /// An address as a conflict shows it.
+    fileprivate var addressAndName: [String] {
+        [fields[.address] ?? "", fields[.dnsName] ?? ""].filter { !$0.isEmpty }
+    }
 }
 
 extension NetBoxComparison {
@@ -57,7 +62,11 @@ extension NetBoxComparison {
             } else if let row = movedAddress(key, of: guest) {
                 report(moved: row, address, guest)
             } else if let row = rows.first(where: { !$0.mayBeDouble }) {
-                takeOver(address, key, of: guest, row, place)
+                if let reason = obstacle(ofOtherCluster: row, on: interface) {
+                    conflict(address, guest, reason, current: row.addressAndName)
+                } else {
+                    takeOver(address, key, of: guest, row, place)
+                }
             } else if let vrf = inOtherTable(key, of: guest) {
                 conflict(
                     address, guest,
@@ -105,9 +114,7 @@ extension NetBoxComparison {
         guard request.purpose == .adopt, isFree, row.mark == nil else {
             if !isFree { othersAddresses.insert(row.id) }
             let isAdoptable = isFree && row.mark == nil
-            let whose =
-                row.mark.flatMap { isOurs(row) ? nil : $0.owner(in: clusterName(of: $0)) }
-                ?? view.details?.holders[row.id] ?? "another object"
+            let whose = view.details?.holders[row.id] ?? "another object"
             return conflict(
                 address, guest,
                 isAdoptable
@@ -115,15 +122,23 @@ extension NetBoxComparison {
                         + (isMadeNow(place) ? "after pipamctl plan apply, " : "")
                         + "pipamctl adopt \(plan.place) takes it over"
                     : "the address at NetBox belongs to \(whose); \(remedy(for: row, place))",
-                isAdoptable: isAdoptable,
-                current: [row.fields[.address] ?? "", row.fields[.dnsName] ?? ""].filter {
-                    !$0.isEmpty
-                })
+                isAdoptable: isAdoptable, current: row.addressAndName)
         }
         let fields = fields(of: address, key, place)
         var operation = NetBoxOperation(.vmChange, .address, .change(.known(row.id)))
         operation.mark(mark(of: guest.id), takenOver(row, fields).at(key))
         plan.add(.adopt, object(address, guest), of: guest.id, [operation])
+    }
+
+    /// Why an address with another pipam cluster's mark is in the way; `nil` for any other.
+    private func obstacle(
+        ofOtherCluster row: NetBoxRow, on interface: IPAMGuest.Interface
+    ) -> String? {
+        guard let mark = row.mark, !isOurs(row) else { return nil }
+        let macs = row.parent.flatMap { index.interfaces[$0]?.macObjects } ?? [:]
+        return mark.obstacle(
+            at: "NetBox", in: clusterName(of: mark),
+            hasSameMAC: interface.mac.map { macs[$0.description] != nil } ?? false)
     }
 
     /// NetBox's name of the cluster that a mark belongs to; `nil` if it is not there.
@@ -135,7 +150,6 @@ extension NetBoxComparison {
 
     /// What to do about an address that another interface has.
     private func remedy(for row: NetBoxRow, _ place: NetBoxReference) -> String {
-        if row.mark != nil, !isOurs(row) { return GuestMark.remedyForSharedAddress }
         let vm = { (interface: Int?) in interface.flatMap { index.interfaces[$0]?.parent } }
         if case .known(let id) = place, let own = vm(id), vm(row.parent) == own {
             return

@@ -206,7 +206,8 @@ struct NetBoxReader: Sendable {
         let known = Set(ours.map(\.id))
         addresses += try await client.rows(.address, where: "address", in: missing.sorted())
             .filter { !known.contains($0.id) && $0.host.map(missing.contains) ?? false }
-        if !newcomers.isEmpty {
+        // The interface of another cluster's address shows whether its guest has moved here.
+        if !newcomers.isEmpty || addresses.dropFirst(ours.count).contains(where: { $0.mark != nil }) {
             let seen = Set(interfaces.map(\.id))
             let holders = try await rows(
                 .interface, Set(addresses.compactMap(\.parent)).subtracting(seen))

@@ -198,7 +198,8 @@ extension PHPIPAMComparison {
         let isGuests = isFor(guest, interface, row, wanted)
         guard request.purpose == .adopt, isGuests else {
             return conflict(
-                address, guest, obstacle(row, isGuests: isGuests), [row], isAdoptable: isGuests)
+                address, guest, obstacle(row, on: interface, isGuests: isGuests), [row],
+                isAdoptable: isGuests)
         }
         let merge = FieldMerge(
             current: row.fields, wanted: wanted, written: [:], isTakenOver: true)
@@ -214,7 +215,9 @@ extension PHPIPAMComparison {
     }
 
     /// Why an address that is not ours is in the way, and what a person can do.
-    private func obstacle(_ row: PHPIPAMRow, isGuests: Bool) -> String {
+    private func obstacle(
+        _ row: PHPIPAMRow, on interface: IPAMGuest.Interface, isGuests: Bool
+    ) -> String {
         if isGuests {
             return "somebody made this address; pipamctl adopt \(plan.place) takes it over"
         }
@@ -223,8 +226,8 @@ extension PHPIPAMComparison {
                 + "guest another address"
         }
         guard mark.belongs(to: settings.cluster) else {
-            return "the address at phpIPAM belongs to \(mark.owner()); "
-                + GuestMark.remedyForSharedAddress
+            return mark.obstacle(
+                at: "phpIPAM", hasSameMAC: row.fields[.mac] == interface.mac?.description)
         }
         return "the address at phpIPAM bears the mark of another one; empty its "
             + (networks.markField ?? PHPIPAMField.owner.rawValue)
@@ -245,7 +248,10 @@ extension PHPIPAMComparison {
             return mac == interface.mac?.description
         }
         let name = (row.fields[.hostname] ?? "").lowercased()
-        return name.isEmpty || name == wanted[.hostname] || name == guest.name.lowercased()
+        let label = guest.name.lowercased()
+        // A guest that has moved here from another cluster had its name in another domain.
+        return name.isEmpty || name == wanted[.hostname] || name == label
+            || name.hasPrefix("\(label).") && wasReleased(row, by: guest)
     }
 
     /// Whether pipam released the row from a former guest of this name: it is tagged Offline and
