@@ -159,7 +159,11 @@ package actor NetBoxProvider: IPAMProvider {
             && view.vms.map(settings.assumingOurs).contains { row in
                 row.releasedMark != nil || row.needsMark || isOtherGuests(row)
             }
-        return !isMoving && !lacksVRF && !mayInherit
+        // A VM's name may be taken in the cluster that it moves into.
+        let changesCluster = view.vms.contains { row in
+            row.mark.map(shown.contains) == true && view.isInFormerCluster(row, settings)
+        }
+        return !isMoving && !lacksVRF && !mayInherit && !changesCluster
     }
 
     /// Probes which of the optional kinds of objects the token's user may not view.

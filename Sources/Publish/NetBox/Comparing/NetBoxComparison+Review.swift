@@ -57,14 +57,13 @@ extension NetBoxComparison {
 
     /// Notes for people who read the plan, the most important first.
     var notes: [String] {
-        var notes: [String] = []
+        var notes = clusterNotes
         let count = plan.conflicts.count(where: \.isAdoptable)
         if count > 0 {
             notes.append(
                 "people made \(count) of these objects already: pipamctl adopt \(plan.place) "
                     + "--dry-run lists what pipam can take over")
         }
-        let own = cluster?.name ?? settings.clusterName
         let places = [("", "")] + view.context.clusters.map { ("\($0.row.id)", $0.name) }
         for (number, name) in places {
             guard let vms = guestsElsewhere[number] else { continue }
@@ -72,7 +71,7 @@ extension NetBoxComparison {
                 "NetBox seems to have some of these guests "
                     + (number.isEmpty ? "in no cluster" : "in the cluster \(name)")
                     + ": \(vms.sorted().sample(3)); before you approve this plan, "
-                    + "put them into the cluster \(own) there"
+                    + "put them into the cluster \(ownClusterName) there"
                     + (number.isEmpty ? "" : ", or name \(name) as ipam.netbox.cluster")
                     + ", or pipam makes them a second time")
         }

@@ -175,23 +175,37 @@ extension NetBoxComparison {
         }
     }
 
-    private mutating func change(_ guest: IPAMGuest, _ row: NetBoxRow) {
-        let fields = outdatedPrimaries(of: guest, in: row).merging(fields(of: guest, in: row)) {
-            $1
+    /// The changes of a VM's fields, and whether it moves into our cluster. Notes what stays.
+    private mutating func changes(
+        of guest: IPAMGuest, _ row: NetBoxRow
+    ) -> (merge: FieldMerge<NetBoxField>, moves: Bool) {
+        let all = outdatedPrimaries(of: guest, in: row).merging(fields(of: guest, in: row)) { $1 }
+        let cleared = all.filter { isCleared($0.key, $0.value, row) }
+        var fields = all.filter { cleared[$0.key] == nil }
+        let current = currentFields(of: row, guest)
+        var merge = FieldMerge(current: current, wanted: fields, written: row.written)
+        var kept = merge.kept + cleared.keys.sorted { $0.rawValue < $1.rawValue }
+        if cluster == nil, row.isEdited(.cluster) { kept.append(.cluster) }
+        recordKeptFields(kept, of: guest.label)
+        let moves = planMove(of: row, guest, with: merge)
+        if !moves, !view.isInOwnCluster(row, settings) {
+            // NetBox refuses a device of another cluster than the VM's.
+            fields[.device] = nil
+            fields[.cluster] = nil
+            merge = FieldMerge(current: current, wanted: fields, written: row.written)
         }
-        let cleared = fields.filter { isCleared($0.key, $0.value, row) }
-        let merge = FieldMerge(
-            current: currentFields(of: row, guest),
-            wanted: fields.filter { cleared[$0.key] == nil },
-            written: row.written)
-        recordKeptFields(
-            merge.kept + cleared.keys.sorted { $0.rawValue < $1.rawValue }, of: guest.label)
+        return (merge, moves)
+    }
+
+    private mutating func change(_ guest: IPAMGuest, _ row: NetBoxRow) {
+        let (merge, moves) = changes(of: guest, row)
         addDiskNote(of: guest, in: row)
         let before = row.written[TagMerge.name] ?? ""
         let tags = TagMerge(current: row.tags, wanted: self.tags(for: guest), written: before)
         let written = written(after: merge, tags, for: guest, in: row)
         let changesTags = !tags.added.isEmpty || !tags.removed.isEmpty
-        guard !merge.writes.isEmpty || changesTags || written != row.written || row.needsMark else {
+        let changesMark = written != row.written || row.needsMark
+        guard !merge.writes.isEmpty || changesTags || changesMark || moves else {
             plan.settled += 1
             return
         }
@@ -204,6 +218,7 @@ extension NetBoxComparison {
             operation.former[field] = row.written[field.rawValue]
         }
         var shown = shown(merge.writes, from: row.fields)
+        if moves { shown.append(addMove(of: row, to: &operation)) }
         if changesTags {
             operation.set(tags, version: view.version)
             shown.append(

@@ -40,7 +40,11 @@ struct NetBoxComparison {
     var plan: Plan
 
     /// The cluster that VMs go into.
-    private(set) var cluster: NetBoxContext.Cluster?
+    var cluster: NetBoxContext.Cluster?
+    /// The labels of the guests whose VMs this plan puts into that cluster.
+    var movingVMs: [String] = []
+    /// The VMs that NetBox would not let into that cluster, each with the reason.
+    var stuckVMs: [String] = []
 
     init(_ view: NetBoxView, _ request: IPAMPlanRequest, _ settings: NetBoxSettings) {
         let view = view.inherited(for: request, settings)
@@ -64,7 +68,7 @@ struct NetBoxComparison {
         guard request.purpose == .bringIntoStep || request.purpose == .adopt else {
             findCluster()
             endLeftovers()
-            if request.purpose.isCleaning, request.only == nil { releaseCluster() }
+            if request.purpose.isCleaning, request.only == nil { releaseClusters(but: nil) }
             return finished()
         }
         try compareCluster()
@@ -125,74 +129,6 @@ extension NetBoxContext {
 // MARK: - What all guests share
 
 extension NetBoxComparison {
-    /// Finds the cluster with our mark.
-    private mutating func findCluster() {
-        cluster = view.context.clusters.first { $0.row.mark == GuestMark(settings.cluster) }
-        if let cluster { plan.place = Plan.place(of: cluster.name) }
-    }
-
-    /// Uses the cluster with our mark, else the one that the settings name, else creates it.
-    private mutating func compareCluster() throws(ProviderError) {
-        findCluster()
-        guard cluster == nil else { return }
-        let mark = GuestMark(settings.cluster)
-        let name = settings.clusterName
-        let named = view.context.clusters.filter { $0.name == name }
-        guard named.count <= 1 else {
-            throw ProviderError(
-                "NetBox has \(named.count) clusters named \(name)",
-                remedy: "rename all but one, or name another one as ipam.netbox.cluster")
-        }
-        guard let found = named.first else { return createCluster(name, mark) }
-        guard found.row.mark == nil else {
-            throw ProviderError(
-                "the cluster \(name) at NetBox belongs to another pipam cluster",
-                remedy: "name another one as ipam.netbox.cluster")
-        }
-        cluster = found
-        var operation = NetBoxOperation(.cluster, .cluster, .change(.known(found.row.id)))
-        operation.body = ["custom_fields": .object([GuestMark.field: .string(mark.text)])]
-        plan.add(.adopt, IPAMObjectName(kind: "cluster", name: name), of: nil, [operation])
-    }
-
-    private mutating func createCluster(_ name: String, _ mark: GuestMark) {
-        guard request.purpose == .bringIntoStep else { return }
-        var operations: [NetBoxOperation] = []
-        var cluster = NetBoxOperation(.cluster, .cluster, .create(.cluster))
-        cluster.body = [
-            "name": .string(name), "status": .string("active"),
-            "custom_fields": .object([
-                GuestMark.field: .string(mark.text),
-                GuestMark.writtenField: .object([NetBoxField.name.rawValue: .string(name)]),
-            ]),
-        ]
-        if let type = view.context.clusterType {
-            cluster.body["type"] = .integer(type)
-        } else {
-            var type = NetBoxOperation(.clusterType, .clusterType, .create(.clusterType))
-            type.body = [
-                "name": .string("Proxmox VE"), "slug": .string(NetBoxContext.clusterTypeSlug),
-            ]
-            operations.append(type)
-            cluster.references["type"] = .made(.clusterType)
-        }
-        plan.add(
-            .create, IPAMObjectName(kind: "cluster", name: name), of: nil,
-            fields: [.init("type", to: "Proxmox VE")], operations + [cluster])
-    }
-
-    /// Plans to remove our mark from the NetBox cluster. The cluster stays, whoever made it, so
-    /// that the agent needs no permission to delete clusters.
-    private mutating func releaseCluster() {
-        guard let found = cluster else { return }
-        var operation = NetBoxOperation(
-            .removeCluster, .cluster, .change(.known(found.row.id)))
-        operation.body = ["custom_fields": .object([GuestMark.field: .null])]
-        plan.add(
-            .change, IPAMObjectName(kind: "cluster", name: found.name), of: nil,
-            fields: [.init(GuestMark.field, from: "ours")], [operation])
-    }
-
     /// Creates the tags for VMs and containers; all others are used if they exist.
     private mutating func compareTags() {
         guard request.purpose == .bringIntoStep, settings.fields.contains(.tags) else { return }

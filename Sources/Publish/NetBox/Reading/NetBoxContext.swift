@@ -1,4 +1,3 @@
-import ForeignInventory
 import HTTPClient
 import Inventory
 
@@ -87,13 +86,6 @@ struct NetBoxContext: Sendable {
     private var prefixes: [Int: Set<CIDR>] = [:]
     /// The key in `prefixes` for those that are in no VRF.
     private static let globalTable = 0
-
-    /// The index of our cluster in `clusters`: by its mark, or else by the name in the settings.
-    func place(of settings: NetBoxSettings) -> Int? {
-        let mark = GuestMark(settings.cluster)
-        return clusters.firstIndex { $0.row.mark == mark }
-            ?? clusters.firstIndex { $0.name == settings.clusterName }
-    }
 
     mutating func add(vrf value: JSONValue) {
         guard let name = value["name"]?.text, let id = value["id"]?.integer else { return }

@@ -21,9 +21,12 @@ struct NetBoxView: Sendable {
 
     /// Whether somebody has put a VM into another cluster than ours, or into none.
     func hasMovedAway(_ vm: NetBoxRow, _ settings: NetBoxSettings) -> Bool {
-        vm.isEdited(.cluster)
-            && vm.fields[.cluster]
-                != context.place(of: settings).map { "\(context.clusters[$0].row.id)" }
+        vm.isEdited(.cluster) && !isInOwnCluster(vm, settings)
+    }
+
+    /// Whether a VM is in the cluster that VMs go into.
+    func isInOwnCluster(_ vm: NetBoxRow, _ settings: NetBoxSettings) -> Bool {
+        vm.fields[.cluster] == context.place(of: settings).map { "\(context.clusters[$0].row.id)" }
     }
 
     /// Whether a NIC is in a VLAN whose number its interface does not show.
@@ -207,7 +210,8 @@ struct NetBoxReader: Sendable {
         addresses += try await client.rows(.address, where: "address", in: missing.sorted())
             .filter { !known.contains($0.id) && $0.host.map(missing.contains) ?? false }
         // The interface of another cluster's address shows whether its guest has moved here.
-        if !newcomers.isEmpty || addresses.dropFirst(ours.count).contains(where: { $0.mark != nil }) {
+        if !newcomers.isEmpty || addresses.dropFirst(ours.count).contains(where: { $0.mark != nil })
+        {
             let seen = Set(interfaces.map(\.id))
             let holders = try await rows(
                 .interface, Set(addresses.compactMap(\.parent)).subtracting(seen))
