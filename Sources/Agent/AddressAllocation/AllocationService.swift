@@ -340,6 +340,8 @@ extension AllocationService {
                     refused.append(RefusedRow(address: row.step.object.name, error: error))
                 }
             }
+            guard await mayWrite() else { return nil }
+            try await rows.recordResolvedNames()
         } catch {
             guard error.kind != .cancelled else { return nil }
             outage = .claimedAddressesFailing(.restore, at: entry.name, error)

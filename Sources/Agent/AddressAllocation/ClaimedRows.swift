@@ -50,11 +50,10 @@ package struct ClaimedRows: Sendable {
     /// allocations there.
     package func review() async throws(ProviderError) -> Review {
         let all = await stateStore.read { state in
-            state.allocations.filter { $0.server == entry.name && !$0.isEnding }
-                .compactMap { allocation -> (claim: ClaimedAddress, wanted: Wanted?)? in
-                    guard allocation.made != nil else { return nil }
-                    return (state.claimed(by: allocation), wanted(for: allocation, in: state))
-                }
+            let made = allocations(in: state)
+            return zip(state.claimed(by: made), made).map {
+                (claim: $0, wanted: wanted(for: $1, in: state))
+            }
         }
         var review = Review()
         guard !all.isEmpty else { return review }
@@ -96,6 +95,17 @@ package struct ClaimedRows: Sendable {
         // The claim ended meanwhile, and its removal may have found nothing.
         try await entry.server.remove(row.label.number)
         return false
+    }
+
+    /// Lets the server record the names that it has looked up for the rows.
+    func recordResolvedNames() async throws(ProviderError) {
+        let claims = await stateStore.read { $0.claimed(by: allocations(in: $0)) }
+        try await entry.server.recordResolvedNames(of: claims)
+    }
+
+    /// The allocations for which the server should have a row.
+    private func allocations(in state: ReplicatedState) -> [Allocation] {
+        state.allocations.filter { $0.server == entry.name && !$0.isEnding && $0.made != nil }
     }
 
     private func isAllocated(_ row: Wanted) async -> Bool {
@@ -148,7 +158,7 @@ extension StateStore {
     package nonisolated var claimLookup: ClaimedAddresses.Lookup {
         { numbers in
             await self.read { state in
-                ClaimedAddresses(numbers.compactMap(state.allocation).map(state.claimed))
+                ClaimedAddresses(state.claimed(by: numbers.compactMap(state.allocation)))
             }
         }
     }

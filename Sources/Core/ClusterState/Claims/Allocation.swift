@@ -67,9 +67,18 @@ extension ReplicatedState {
     /// The allocation with this number in its mark.
     package func allocation(_ number: UInt64) -> Allocation? { allocationTable[number] }
 
-    /// Describes the address object that the IPAM server was asked to create for an allocation. The
-    /// address may have passed to another claim since.
-    package func claimed(by allocation: Allocation) -> ClaimedAddress {
+    /// Describes the address objects that IPAM servers were asked to create for allocations, in
+    /// their order. An address may have passed to another claim since.
+    package func claimed(by allocations: [Allocation]) -> [ClaimedAddress] {
+        let names = PointerHistory(self)?.names(of: Set(allocations.compactMap(\.made?.address)))
+        return allocations.map { allocation in
+            var claim = claimed(by: allocation)
+            claim.names = claim.address.flatMap { names?[$0] } ?? PointerNames()
+            return claim
+        }
+    }
+
+    private func claimed(by allocation: Allocation) -> ClaimedAddress {
         let last = allocation.scopedAddress.flatMap { claim(on: $0) ?? endedClaims.claim(on: $0) }
         // A claim with an id can lose its guest.
         let isID = if case .id = allocation.key { true } else { false }

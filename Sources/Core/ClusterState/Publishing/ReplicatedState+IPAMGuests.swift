@@ -17,7 +17,10 @@ extension ReplicatedState {
             request.leftOut.insert(id)
             if entry.guest.isInTransition { request.unsettled.insert(id.vmid) }
         }
-        request.claims = ClaimedAddresses(allocationTable.allocations.values.map(claimed))
+        request.claims = ClaimedAddresses(claimed(by: Array(allocationTable.allocations.values)))
+        if let history = PointerHistory(self) {
+            request.names = request.guests.mapValues { history.names(of: $0) }
+        }
         return request
     }
 

@@ -40,6 +40,10 @@ package protocol AddressServer: Sendable {
     /// The addresses with this allocation number that `remove` would keep, since they were edited.
     func kept(_ number: UInt64) async throws(ProviderError) -> [KeptAddress]
 
+    /// Records in the marks of these claims' rows the names that the server has looked up in
+    /// pipam's PTR records, so that they are no edit when pipam has forgotten them.
+    func recordResolvedNames(of claims: [ClaimedAddress]) async throws(ProviderError)
+
     /// The subnets that Foreman can use without their being declared in pipam.
     func subnets() async throws(ProviderError) -> [ServerSubnet]
 }
@@ -52,6 +56,9 @@ extension AddressServer {
 
     /// Defaults to none: at most servers, an address shows in every prefix around it.
     package func nestedSubnets(in pool: ClaimPool) async throws(ProviderError) -> [CIDR] { [] }
+
+    /// Defaults to nothing, for a server that looks up no names.
+    package func recordResolvedNames(of claims: [ClaimedAddress]) async throws(ProviderError) {}
 
     /// Defaults to none, for a server without groups.
     package func subnets() async throws(ProviderError) -> [ServerSubnet] { [] }

@@ -12,6 +12,8 @@ package struct ClaimedAddress: Hashable, Sendable {
     package let holders: [String]
     /// Whether the description at the server may have a guest name that pipam no longer knows.
     package let mayNameGuest: Bool
+    /// The address's names in reverse DNS, if its server may look them up.
+    package var names = PointerNames()
 
     package init(
         _ number: UInt64, in pool: ClaimPool, at address: IPAddress?, for holders: [String],

@@ -52,6 +52,8 @@ package struct IPAMPlanRequest: Sendable {
     package var unsettled: Set<UInt32> = []
     /// The addresses allocated at the server for claims, which guests take over.
     package var claims = ClaimedAddresses()
+    /// The guests' names in reverse DNS, if a server may look them up.
+    package var names: [GuestID: PointerNames] = [:]
 
     package init(
         _ purpose: Purpose, guests: [GuestID: IPAMGuest], only: Set<GuestID>? = nil

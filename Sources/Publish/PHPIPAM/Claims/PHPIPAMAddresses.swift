@@ -156,6 +156,23 @@ package struct PHPIPAMAddresses: AddressServer {
         return rows.compactMap { $0.kept(claims) }
     }
 
+    /// Adds the digest of each host name that phpIPAM has looked up to the mark of its row.
+    package func recordResolvedNames(of claims: [ClaimedAddress]) async throws(ProviderError) {
+        let named = claims.filter { !$0.names.former.union($0.names.current.values.joined()).isEmpty }
+        guard !named.isEmpty else { return }
+        let known = ClaimedAddresses(named)
+        let networks = try await reader.networks(needsVRFs: false)
+        for row in try await markedRows(in: Array(Set(named.map(\.pool.subnet))), networks) {
+            let written = row.written(known, nil)
+            guard row.isOurs(settings, known), let mark = row.mark, written != mark.written else {
+                continue
+            }
+            let body = row.marking(AddressMark(claim: mark.guest, written: written), networks)
+            // A row that was changed meanwhile, or is refused, has its turn again.
+            _ = try await client.change(row, body, networks)
+        }
+    }
+
     /// Lists the subnets that addresses could be claimed from, with their sections.
     package func subnets() async throws(ProviderError) -> [ServerSubnet] {
         let networks = try await reader.networks(needsVRFs: true)
@@ -243,20 +260,23 @@ package struct PHPIPAMAddresses: AddressServer {
             remedy: "name those, such as \(first), as ipam.phpipam.claim_networks")
     }
 
+    /// The rows with our mark, or all in these networks if the server cannot search for marks.
+    private func markedRows(
+        in prefixes: [CIDR], _ networks: PHPIPAMNetworks
+    ) async throws(ProviderError) -> [PHPIPAMRow] {
+        if let marked = try await reader.marked(by: settings.cluster, networks) { return marked }
+        return try await reader.everything(
+            networks, in: prefixes.isEmpty ? nil : prefixes, needing: settings.sections
+        ).rows
+    }
+
     /// Fetches the addresses that have our mark for this claim number, along with the subnets.
     private func rows(
         made number: UInt64, _ claims: ClaimedAddresses
     ) async throws(ProviderError) -> (networks: PHPIPAMNetworks, rows: [PHPIPAMRow]) {
         let networks = try await reader.networks(needsVRFs: false)
-        var rows: [PHPIPAMRow]
-        if let marked = try await reader.marked(by: settings.cluster, networks) {
-            rows = marked
-        } else {
-            let prefixes = claims[number].map { [$0.pool.subnet] } ?? settings.claimNetworks
-            rows = try await reader.everything(
-                networks, in: prefixes.isEmpty ? nil : prefixes, needing: settings.sections
-            ).rows
-        }
+        var rows = try await markedRows(
+            in: claims[number].map { [$0.pool.subnet] } ?? settings.claimNetworks, networks)
         // The lists lack a mark in a gap, in `owner`, or from before a restore.
         if let address = claims[number]?.address {
             rows.removeAll { $0.address == address }

@@ -32,7 +32,7 @@ extension PHPIPAMComparison {
             }
             let reason = end.reasonToRelease(
                 adoption: row.mark?.isCreated ?? false ? nil : "it may have been adopted",
-                addition: row.addition(request.claims))
+                addition: row.addition(request.claims, names(of: self.guest(of: mark), in: row)))
             if let reason {
                 release(row, of: mark, end, since: reason)
             } else if let guest {
@@ -79,6 +79,24 @@ extension PHPIPAMComparison {
         }
         return "former claims and guests have left addresses that stay in use until you delete "
             + "them in phpIPAM: \(names.sample(20))"
+    }
+
+    /// The names that phpIPAM may have looked up for a guest's row. Where pipam has written the
+    /// host name itself, only a person puts a former one there.
+    func names(of guest: GuestID?, in row: PHPIPAMRow) -> PointerNames? {
+        guard var names = guest.flatMap({ request.names[$0] }) else { return nil }
+        let written = row.mark?.written ?? [:]
+        let owner = row.fields[.owner] ?? ""
+        if settings.fields.contains(.hostname), row.mark?.guest.isClaim == false,
+            written[PHPIPAMField.hostname.rawValue] != nil
+        {
+            names.former = []
+        } else if written[PHPIPAMField.owner.rawValue] == PHPIPAMField.digest(owner) {
+            // The state forgets a guest's name when it is renamed, but `owner` still has it.
+            let label = owner.prefix { $0 != " " }.lowercased()
+            names.former.formUnion(names.former.map { label + $0.drop { $0 != "." } })
+        }
+        return names
     }
 
     private func guest(of mark: GuestMark) -> GuestID? {

@@ -280,7 +280,14 @@ extension PHPIPAMComparison {
         _ address: IPAMGuest.Address, of guest: IPAMGuest, _ row: PHPIPAMRow,
         _ wanted: FieldValues
     ) {
-        let former = row.mark?.written ?? [:]
+        let names = names(of: guest.id, in: row)
+        let former = row.written(request.claims, names)
+        let name = row.fields[.hostname] ?? ""
+        var wanted = wanted
+        // phpIPAM would put the PTR record's name back.
+        if wanted[.hostname] != name, names?.gives(name, to: row.address) == true {
+            wanted[.hostname] = nil
+        }
         let merge = FieldMerge(current: row.fields, wanted: wanted, written: former)
         keptFields += merge.kept.map { "\($0.rawValue) of \(guest.label) \(address.scoped)" }
         let mark = AddressMark(
@@ -296,7 +303,6 @@ extension PHPIPAMComparison {
         }
         operation.mark(mark, networks)
         // The guest's label only stands in until the address has a name in DNS.
-        let name = row.fields[.hostname] ?? ""
         let isUnnamed = name.isEmpty || name == guest.name.lowercased() && !name.contains(".")
         let isRenamed = merge.writes[.hostname] != nil && !isUnnamed
         let fields = shown(merge.writes, from: row.fields)

@@ -73,12 +73,30 @@ package struct PHPIPAMRow: Hashable, Sendable {
     /// Its description begins like the one that pipam gives the address of a claim.
     var wasClaimed: Bool { description.hasPrefix(PHPIPAMDescription.start) }
 
+    /// The digests of what pipam wrote last. A host name that phpIPAM's "Resolve DNS names" has
+    /// taken from pipam's PTR record counts as written by pipam.
+    ///
+    /// - Parameter names: those of the guest that has the row.
+    func written(_ claims: ClaimedAddresses, _ names: PointerNames?) -> [String: String] {
+        guard let mark else { return [:] }
+        let name = fields[.hostname] ?? ""
+        let known = [claims[mark.guest.claim]?.names, names].compactMap(\.self)
+        guard mark.isCreated,
+            known.contains(where: { $0.gives(name, to: address) || $0.former.contains(name) })
+        else { return mark.written }
+        return mark.written.merging([PHPIPAMField.hostname.rawValue: PHPIPAMField.digest(name)]) {
+            $1
+        }
+    }
+
     /// How the row differs from what pipam wrote; `nil` if it does not.
-    func addition(_ claims: ClaimedAddresses) -> String? {
-        let changed = PHPIPAMField.allCases.filter { !isAsWritten($0) }
+    ///
+    /// - Parameter names: those of the guest that has the row.
+    func addition(_ claims: ClaimedAddresses, _ names: PointerNames? = nil) -> String? {
+        let written = written(claims, names)
+        let changed = PHPIPAMField.allCases.filter { !isAsWritten($0, written) }
         var set = changed.filter { fields[$0] != "" }.map(\.rawValue) + othersFields
         var emptied = changed.filter { fields[$0] == "" }.map(\.rawValue)
-        let written = mark?.written ?? [:]
         if description.isEmpty {
             let hadOne = mark?.guest.isClaim == true || written[PHPIPAMDescription.field] != nil
             if hadOne { emptied.append(PHPIPAMDescription.field) }
@@ -95,10 +113,10 @@ package struct PHPIPAMRow: Hashable, Sendable {
     }
 
     /// Whether a field has what pipam wrote there last, or what phpIPAM put there by itself.
-    private func isAsWritten(_ field: PHPIPAMField) -> Bool {
+    private func isAsWritten(_ field: PHPIPAMField, _ written: [String: String]) -> Bool {
         let text = fields[field] ?? ""
         if field == .tag, Self.automaticTags.contains(text) { return true }
-        return mark?.written[field.rawValue].map { $0 == PHPIPAMField.digest(text) } ?? text.isEmpty
+        return written[field.rawValue].map { $0 == PHPIPAMField.digest(text) } ?? text.isEmpty
     }
 
     /// Its mark was made for another address.
@@ -110,6 +128,13 @@ package struct PHPIPAMRow: Hashable, Sendable {
     /// The mark is this cluster's, and was made for this address.
     func isOurs(_ settings: PHPIPAMSettings, _ claims: ClaimedAddresses) -> Bool {
         guestMark(settings) != nil && !isRenumbered(claims)
+    }
+
+    /// What has to be written to give the row a mark.
+    func marking(_ mark: AddressMark, _ networks: PHPIPAMNetworks) -> [String: JSONValue] {
+        unmarking(networks).merging([
+            networks.markField ?? PHPIPAMField.owner.rawValue: .string(mark.text)
+        ]) { $1 }
     }
 
     /// What has to be written to take the mark away.

@@ -108,14 +108,7 @@ struct PHPIPAMWriter {
     private func change(
         _ row: PHPIPAMRow, _ body: [String: JSONValue]
     ) async throws(ProviderError) -> Result {
-        guard let now = try await reader.row(row.id, networks), now == row else {
-            return .outdated
-        }
-        var body = body
-        // phpIPAM sets the tag back to "Used" where a change does not name one.
-        let tag = PHPIPAMField.tag.rawValue
-        body[tag] = body[tag] ?? .string(now.fields[.tag] ?? "")
-        let answer = try await client.send(.patch, "addresses/\(row.id)/", body: body)
+        guard let answer = try await client.change(row, body, networks) else { return .outdated }
         return answer.isSuccess ? .done : .refused(answer.message)
     }
 
@@ -129,5 +122,19 @@ struct PHPIPAMWriter {
         // Before 1.5, a refusal has the same status as a row that is gone.
         if answer.isNothing, try await reader.row(row.id, networks) == nil { return .done }
         return .refused(answer.message)
+    }
+}
+
+extension PHPIPAMClient {
+    /// Writes some fields of a row. Returns `nil` if somebody has changed it since it was read.
+    func change(
+        _ row: PHPIPAMRow, _ body: [String: JSONValue], _ networks: PHPIPAMNetworks
+    ) async throws(ProviderError) -> PHPIPAMAnswer? {
+        guard try await PHPIPAMReader(client: self).row(row.id, networks) == row else { return nil }
+        var body = body
+        // phpIPAM sets the tag back to "Used" where a change does not name one.
+        let tag = PHPIPAMField.tag.rawValue
+        body[tag] = body[tag] ?? .string(row.fields[.tag] ?? "")
+        return try await send(.patch, "addresses/\(row.id)/", body: body)
     }
 }
