@@ -118,14 +118,14 @@ extension AllocationService {
         let now = clock()
         let new = await stateStore.read { EntryRows(in: $0).due }.compactMap { due in
             due.allocation(.random(in: .min ... .max), among: servers, atSeconds: now)
-                .map { (allocation: $0, address: due.entry.address.address) }
+                .map { (allocation: $0, row: due.row) }
         }
         guard !new.isEmpty, let term = await stateStore.confirmedTerm() else { return }
         for start in stride(from: 0, to: new.count, by: Self.entriesPerProposal) {
             let part = new.dropFirst(start).prefix(Self.entriesPerProposal)
             let begun = await submit(part.map { .begin($0.allocation) }, under: term)
             let accepted = zip(part, begun).filter { $0.1.refusal == nil }.map(\.0)
-            await submit(accepted.map { $0.allocation.keeping($0.address) }, under: term)
+            await submit(accepted.map { $0.allocation.keeping($0.row) }, under: term)
             urgent.formUnion(accepted.map(\.allocation.server))
         }
     }
@@ -322,7 +322,7 @@ extension AllocationService {
     /// Returns what failed; `nil` if this node had to stop.
     private func restoreDeleted(at entry: AddressServers.Entry) async -> [Problem]? {
         guard await mayWrite() else { return nil }
-        let rows = ClaimedRows(at: entry, stateStore: stateStore)
+        let rows = ClaimedRows(at: entry, stateStore: stateStore, clock: clock)
         var refused: [RefusedRow] = []
         var outage: Problem?
         var hasConflicts = false
@@ -353,11 +353,10 @@ extension AllocationService {
 }
 
 extension Allocation {
-    /// The step that gives the allocation an address for which the server has no row yet. Its key
-    /// holds no claim, so the request claims nothing.
-    fileprivate func keeping(_ address: IPAddress) -> AllocationStep {
-        let request = ClaimRequest(pool: pool, key: key, strategy: .onlyHeld)
-        return .keep(number, AllocatedAddress(object: "", address: address), request)
+    /// The step that records the row of an entry's allocation. Its key holds no claim, so the
+    /// request claims nothing.
+    func keeping(_ row: AllocatedAddress) -> AllocationStep {
+        .keep(number, row, ClaimRequest(pool: pool, key: key, strategy: .onlyHeld))
     }
 
     /// Says that the server keeps an address of a claim that has ended.

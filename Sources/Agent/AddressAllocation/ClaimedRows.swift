@@ -2,13 +2,14 @@ import ClusterState
 import Inventory
 package import Planning
 package import StateStorage
+import Threads
 
 /// Compares one IPAM server with the claims and entries that it gave addresses to, and restores
-/// the rows that somebody deleted. It changes no row that exists.
+/// the rows that somebody deleted. Of a row that exists, it changes only the mark.
 package struct ClaimedRows: Sendable {
     /// What a comparison found.
     package struct Review: Sendable {
-        /// The rows to create again.
+        /// The rows to create again, or to take back.
         package fileprivate(set) var missing: [Wanted] = []
         /// Rows that somebody renumbered, and addresses that have a second holder.
         package fileprivate(set) var conflicts: [IPAMConflict] = []
@@ -24,10 +25,16 @@ package struct ClaimedRows: Sendable {
         fileprivate let owner: String
         /// Whether the row is recreated if deleted: true for entries and permanent claims.
         fileprivate let isRestored: Bool
+        /// How to recognise the row that an entry may have left at the address.
+        fileprivate let former: FormerRow?
+        /// That row, if the server has it.
+        fileprivate var left: UnmarkedRow?
 
-        /// The plan step that creates this row.
+        /// The plan step that creates this row, or takes it back.
         package var step: IPAMStep {
-            IPAMStep(.create, object(address), of: nil, fields: [.init("for", to: owner)])
+            IPAMStep(
+                left == nil ? .create : .adopt, object(address), of: nil,
+                fields: [.init("for", to: owner)])
         }
 
         fileprivate func conflict(with other: String) -> IPAMConflict {
@@ -40,8 +47,13 @@ package struct ClaimedRows: Sendable {
 
     private let entry: AddressServers.Entry
     private let stateStore: StateStore
+    private let clock: @Sendable () -> UInt64
 
-    package init(at entry: AddressServers.Entry, stateStore: StateStore) {
+    package init(
+        at entry: AddressServers.Entry, stateStore: StateStore,
+        clock: @escaping @Sendable () -> UInt64 = { WallClock.nowSeconds() }
+    ) {
+        self.clock = clock
         self.entry = entry
         self.stateStore = stateStore
     }
@@ -62,9 +74,17 @@ package struct ClaimedRows: Sendable {
         for (claim, wanted) in all {
             guard let rows = found[claim.number] else { continue }
             review.conflicts += rows.compactMap { $0.renumbering(of: claim) }
-            guard let wanted, !rows.contains(.ours) else { continue }
+            guard var wanted, !rows.contains(.ours) else { continue }
             if let other = rows.compactMap(\.otherHolder).first {
-                review.conflicts.append(wanted.conflict(with: other))
+                if let former = wanted.former, rows.compactMap(\.otherHolder).count == 1 {
+                    wanted.left = try await entry.server.unmarkedRows(at: claim)
+                        .first(where: former.matches)
+                }
+                if wanted.left != nil {
+                    review.missing.append(wanted)
+                } else {
+                    review.conflicts.append(wanted.conflict(with: other))
+                }
             } else if wanted.isRestored {
                 missing[ScopedAddress(wanted.address, in: wanted.pool.routingDomain)] = wanted
             }
@@ -84,17 +104,41 @@ package struct ClaimedRows: Sendable {
         return review
     }
 
-    /// Creates a row again under its old number, so the state need not change. `false` if the
-    /// address was taken, or its claim has ended, since the review.
+    /// Creates a row again under its old number, or takes back the one that an entry has left.
+    /// `false` if the address was taken, or its claim has ended, since the review.
     @discardableResult
     package func restore(_ row: Wanted) async throws(ProviderError) -> Bool {
-        guard await isAllocated(row),
-            try await entry.server.allocate(row.address, in: row.pool, as: row.label) != nil
-        else { return false }
-        if await isAllocated(row) { return true }
-        // The claim ended meanwhile, and its removal may have found nothing.
-        try await entry.server.remove(row.label.number)
-        return false
+        guard await isAllocated(row), let made = try await make(row) else { return false }
+        guard await isAllocated(row) else {
+            // The claim ended meanwhile, and its removal may have found nothing.
+            try await entry.server.remove(row.label.number)
+            return false
+        }
+        await record(made, for: row)
+        return true
+    }
+
+    private func make(_ row: Wanted) async throws(ProviderError) -> AllocatedAddress? {
+        guard let left = row.left else {
+            return try await entry.server.allocate(row.address, in: row.pool, as: row.label)
+        }
+        // The mark records the description that pipam wrote then, so that an edit still shows.
+        let label = AddressLabel(
+            row.label.number, for: FormerRow.key(in: left)?.text ?? row.label.holder,
+            isRecorded: row.label.isRecorded)
+        return try await entry.server.takeBack(left, in: row.pool, as: label) ? left.place : nil
+    }
+
+    /// Keeps the id of an entry's row in the state, for `FormerRow`. If the cluster does not
+    /// answer, the row is known by its description alone.
+    private func record(_ made: AllocatedAddress, for row: Wanted) async {
+        let step = await stateStore.read { state in
+            state.allocation(row.label.number).flatMap {
+                state.claim(of: $0.key, in: $0.pool) == nil ? $0.keeping(made) : nil
+            }
+        }
+        guard let step else { return }
+        _ = try? await stateStore.submit([.allocate(step)], atSeconds: clock())
     }
 
     /// Lets the server record the names that it has looked up for the rows.
@@ -129,7 +173,8 @@ package struct ClaimedRows: Sendable {
                 isRecorded: state.rules.marksDescriptions),
             owner: claim.map { "the claim for \($0.holder)" }
                 ?? own?.name.map { "the entry \($0)" } ?? "an entry",
-            isRestored: claim.map { !$0.followsGuest && $0.expiresAtSeconds == nil } ?? true)
+            isRestored: claim.map { !$0.followsGuest && $0.expiresAtSeconds == nil } ?? true,
+            former: own.flatMap { FormerRow(of: $0, allocation, in: state) })
     }
 }
 

@@ -12,6 +12,8 @@ struct EntryRows: Sendable {
     /// An entry that has to get a row.
     struct Due: Sendable {
         let entry: OwnEntry
+        /// What its new allocation has until the server has a row for it; see `FormerRow`.
+        let row: AllocatedAddress
         /// The networks of its former rows.
         fileprivate let formerPools: Set<ClaimPool>
         /// The declared networks around its address.
@@ -19,7 +21,7 @@ struct EntryRows: Sendable {
     }
 
     /// The time in which an address has an entry. It outlasts edits in place; `undo` resumes it.
-    private struct Stay: Hashable {
+    struct Stay: Hashable {
         /// The entry without what can be edited, which leaves its address and when it got that.
         let bare: OwnEntry
 
@@ -69,7 +71,11 @@ struct EntryRows: Sendable {
             }
             remembered.formUnion(former.map(\.number))
             let pools = state.networks.stated(around: entry.address).map(\.network.pool)
-            due.append(Due(entry: entry, formerPools: Set(former.map(\.pool)), pools: pools))
+            let object = FormerRow.object(
+                after: former.filter { $0.scopedAddress == entry.address })
+            let row = AllocatedAddress(object: object, address: entry.address.address)
+            due.append(
+                Due(entry: entry, row: row, formerPools: Set(former.map(\.pool)), pools: pools))
         }
         due.sort { $0.entry.address < $1.entry.address }
     }
@@ -130,7 +136,7 @@ extension ClaimKey {
     }
 
     /// Whether the key has the entry's name, or the entry has none.
-    fileprivate func mayBe(of entry: OwnEntry) -> Bool {
+    func mayBe(of entry: OwnEntry) -> Bool {
         let named = "\(self)".lowercased().drop { $0 != "(" }.dropFirst()
         return entry.shortName.map { $0 == named.prefix { $0 != "." && $0 != ")" } } ?? true
     }

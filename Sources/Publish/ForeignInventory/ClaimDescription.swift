@@ -24,6 +24,11 @@ extension ClaimDescription {
     /// The description to write.
     package static func text(for holder: String) -> String { stored(shortened(holder)) }
 
+    /// What follows the prefix in a description; `nil` if it does not begin like one of pipam's.
+    package static func holder(in text: String) -> String? {
+        text.hasPrefix(start + " ") ? String(text.dropFirst(start.count + 1)) : nil
+    }
+
     /// The digest of the description, keyed by field name, to store with a new address so that
     /// later edits show. Empty unless `label.isRecorded`.
     package static func written(for label: AddressLabel) -> [String: String] {
@@ -37,8 +42,7 @@ extension ClaimDescription {
         let claim = claims[mark?.claim]
         if let claim, claim.holders.contains(where: { describes(text, $0) }) { return true }
         if let digest = written[field] { return digest == Field.digest(plain(text)) }
-        guard text.hasPrefix(start + " ") else { return false }
-        let holder = text.dropFirst(start.count + 1)
+        guard let holder = holder(in: text)?[...] else { return false }
         // A guest's mark has replaced the claim's, or the claim was lost with the state.
         guard let claim else { return isGuest(holder, isCut: isCut(text)) || isKey(holder) }
         return claim.mayNameGuest && isGuest(holder, isCut: isCut(text))

@@ -153,6 +153,66 @@ import Threads
         #expect(try await rows.review().conflicts.map(\.object.name) == ["10.0.5.5"])
     }
 
+    @Test(arguments: [true, false], [true, false])
+    func anEditedRowIsTakenBack(isDescribedAnew: Bool, namesDevice: Bool) async throws {
+        try await claim("printer", at: 5)
+        for round in 1...3 {
+            // The row of the first undo is a new one.
+            if round == 2 {
+                await server.edit { row in
+                    row.holder = isDescribedAnew ? nil : row.holder
+                    row.namesDevice = namesDevice
+                }
+            }
+            let removal = try await edit("printer", from: 5)
+            #expect(await rows() == [])
+            try await submit(.edit(.undo(order: removal)))
+            let isOthers = round > 1 && isDescribedAnew && namesDevice
+            #expect(await rows() == (isOthers ? [] : [5]))
+            #expect(reports.servers.withLock { $0.isEmpty } != isOthers)
+        }
+    }
+
+    @Test(arguments: ["printer", "plotter", "tv"])
+    func aRowThatAnEarlierVersionLeftIsKnownByItsDescription(name: String) async throws {
+        try await edit("printer", to: 5)
+        try await edit("plotter", from: 5, to: 5)
+        await server.enter(try address(5).address)
+        await server.edit { $0.holder = "new entry 1 (\(name)), room 4" }
+        let allocation = Allocation(
+            number: 7, server: server.name, pool: pool, key: .token("new entry 7 (plotter)"),
+            sinceSeconds: cluster.seconds + 1)
+        let row = AllocatedAddress(object: "", address: try address(5).address)
+        _ = try await alone.stateStore.submit(
+            [.allocate(.begin(allocation)), .allocate(allocation.keeping(row))],
+            atSeconds: cluster.seconds)
+        #expect(await rows() == (name == "tv" ? [] : [5]))
+    }
+
+    @Test func aMarkThatSomebodyEmptiedStaysEmpty() async throws {
+        try await claim("printer", at: 5)
+        await server.edit { $0.number = nil }
+        #expect(await rows() == [])
+    }
+
+    /// phpIPAM may have looked up any of these names.
+    @Test func theStateKnowsTheNamesOfAnAddress() async throws {
+        var settings = try cluster.settings()
+        settings.reverseNetworks = [try #require(CIDR("10.0.0.0/16"))]
+        settings.ipamServers[ProviderName.phpIPAM] = ProviderSettings(address: "https://ipam")
+        try await submit(.configure(settings))
+        try await submit(.reportGuests([try cluster.report(101, "shop", ["10.0.0.1/24"])]))
+        try await claim("printer", at: 5)
+        try await edit("plotter", from: 5, to: 5)
+        try await edit("tv", to: 6)
+        let state = await alone.stateStore.state
+        let entry = try #require(state.claimed(by: state.allocations).first).names
+        #expect(entry.current == [try address(5).address: ["plotter.example.com"]])
+        #expect(entry.former == ["printer.example.com", "plotter.example.com"])
+        let guest = try #require(state.ipamPlanRequest.names.values.first)
+        #expect(Array(guest.current.values) == [["shop.example.com"]])
+    }
+
     @Test func anAllocationIsForgottenWithItsRevision() async throws {
         try await claim("printer", at: 5)
         try await edit("printer", from: 5)

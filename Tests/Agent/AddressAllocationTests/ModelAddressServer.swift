@@ -7,7 +7,12 @@ actor ModelAddressServer: AddressServer {
         let object: Int
         let address: IPAddress
         /// The number of pipam's allocation; `nil` for an entry of somebody else.
-        let number: UInt64?
+        var number: UInt64?
+        /// Whom its description names; `nil` if that is not pipam's.
+        var holder: String?
+        /// An edited entry only loses its number when it is removed.
+        var isEdited = false
+        var namesDevice = false
     }
 
     nonisolated let name: String
@@ -30,9 +35,17 @@ actor ModelAddressServer: AddressServer {
     /// Adds an entry of somebody else.
     func enter(_ address: IPAddress) { add(address, nil) }
 
-    private func add(_ address: IPAddress, _ number: UInt64?) {
+    /// Edits the entries as a person would.
+    func edit(_ change: @Sendable (inout Entry) -> Void) {
+        for place in entries.indices {
+            entries[place].isEdited = true
+            change(&entries[place])
+        }
+    }
+
+    private func add(_ address: IPAddress, _ number: UInt64?, for holder: String? = nil) {
         last += 1
-        entries.append(Entry(object: last, address: address, number: number))
+        entries.append(Entry(object: last, address: address, number: number, holder: holder))
     }
 
     func held(
@@ -52,7 +65,7 @@ actor ModelAddressServer: AddressServer {
             !taken.contains($0)
         }
         guard let chosen = address ?? free, !taken.contains(chosen) else { return nil }
-        add(chosen, label.number)
+        add(chosen, label.number, for: label.holder)
         guard !losesAnswer else {
             losesAnswer = false
             throw ProviderError(.transient, reason: "no answer", remedy: "wait")
@@ -79,8 +92,27 @@ actor ModelAddressServer: AddressServer {
     func remove(_ number: UInt64) async throws(ProviderError) -> [KeptAddress] {
         removals.append(number)
         if let failure = failure ?? refusals[number] { throw failure }
-        entries.removeAll { $0.number == number }
+        entries.removeAll { $0.number == number && !$0.isEdited }
+        for place in entries.indices where entries[place].number == number {
+            entries[place].number = nil
+        }
         return []
+    }
+
+    func unmarkedRows(at claim: ClaimedAddress) -> [UnmarkedRow] {
+        entries.filter { $0.address == claim.address && $0.number == nil }.map {
+            UnmarkedRow(
+                AllocatedAddress(object: "\($0.object)", address: $0.address), for: $0.holder,
+                namesDevice: $0.namesDevice)
+        }
+    }
+
+    func takeBack(_ row: UnmarkedRow, in pool: ClaimPool, as label: AddressLabel) -> Bool {
+        guard let place = entries.firstIndex(where: { "\($0.object)" == row.place.object }) else {
+            return false
+        }
+        entries[place].number = label.number
+        return true
     }
 
     func kept(_ number: UInt64) -> [KeptAddress] { [] }

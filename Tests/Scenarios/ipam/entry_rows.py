@@ -38,6 +38,10 @@ def check_entries(site, server):
         site.run(line)
         becomes(line, rows, wanted)
     server.describe("10.0.5.61")
+    site.run("address remove printer")
+    wait("an edited row loses its mark", lambda: not server.marks()["10.0.5.61"])
+    site.run("undo")
+    wait("undo takes it back", lambda: server.marks()["10.0.5.61"])
     said = site.run("address set printer --address 10.0.5.62").stdout
     check("a move says what stays", "10.0.5.61 stays in use" in said, True)
     becomes("an edited row stays beside the new one", rows, [61, 62])

@@ -40,6 +40,15 @@ package protocol AddressServer: Sendable {
     /// The addresses with this allocation number that `remove` would keep, since they were edited.
     func kept(_ number: UInt64) async throws(ProviderError) -> [KeptAddress]
 
+    /// The rows at a claim's address that have no mark.
+    func unmarkedRows(at claim: ClaimedAddress) async throws(ProviderError) -> [UnmarkedRow]
+
+    /// Gives such a row an allocation's mark, and changes nothing else: what people edited goes on
+    /// counting as an edit. Returns `false` if the row has changed meanwhile.
+    func takeBack(
+        _ row: UnmarkedRow, in pool: ClaimPool, as label: AddressLabel
+    ) async throws(ProviderError) -> Bool
+
     /// Records in the marks of these claims' rows the names that the server has looked up in
     /// pipam's PTR records, so that they are no edit when pipam has forgotten them.
     func recordResolvedNames(of claims: [ClaimedAddress]) async throws(ProviderError)

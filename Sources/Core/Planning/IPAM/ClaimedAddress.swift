@@ -66,3 +66,19 @@ package struct KeptAddress: Hashable, Sendable {
         self.reason = reason
     }
 }
+
+/// A row without any mark, which pipam may have left behind when somebody had edited it.
+package struct UnmarkedRow: Hashable, Sendable {
+    /// The server's own id of the row, with its address.
+    package let place: AllocatedAddress
+    /// Whom pipam's description says that it was claimed for; `nil` if it has another description.
+    package let holder: String?
+    /// Whether it has a host name, MAC address or device other than a name that pipam gave it.
+    package let namesDevice: Bool
+
+    package init(_ place: AllocatedAddress, for holder: String?, namesDevice: Bool) {
+        self.place = place
+        self.holder = holder
+        self.namesDevice = namesDevice
+    }
+}

@@ -16,4 +16,9 @@ package struct PointerNames: Hashable, Sendable {
     package func gives(_ name: String, to address: IPAddress) -> Bool {
         current[address]?.contains(name) ?? false
     }
+
+    /// Whether an address has the name now, or may have had it.
+    package func mayGive(_ name: String, to address: IPAddress) -> Bool {
+        gives(name, to: address) || former.contains(name)
+    }
 }

@@ -158,9 +158,8 @@ package struct NetBoxAddresses: AddressServer {
         return made
     }
 
-    private func fields(
-        for label: AddressLabel, in pool: ClaimPool, vrf: Int?
-    ) -> [String: JSONValue] {
+    /// The custom fields with an allocation's mark.
+    private func mark(for label: AddressLabel, in pool: ClaimPool, vrf: Int?) -> JSONValue {
         let mark = GuestMark(claim: label.number, of: cluster)
         var custom = [GuestMark.field: JSONValue.string(mark.text)]
         if label.isRecorded {
@@ -168,10 +167,16 @@ package struct NetBoxAddresses: AddressServer {
             let written = NetBoxDescription.written(for: label).merging(place.written) { $1 }
             custom[GuestMark.writtenField] = .object(written.mapValues(JSONValue.string))
         }
+        return .object(custom)
+    }
+
+    private func fields(
+        for label: AddressLabel, in pool: ClaimPool, vrf: Int?
+    ) -> [String: JSONValue] {
         let fields: [String: JSONValue] = [
             "status": .string("active"),
             NetBoxDescription.field: .string(NetBoxDescription.text(for: label.holder)),
-            "custom_fields": .object(custom),
+            "custom_fields": mark(for: label, in: pool, vrf: vrf),
         ]
         return fields.merging(defaults.body(for: .address)) { own, _ in own }
     }
@@ -281,6 +286,44 @@ package struct NetBoxAddresses: AddressServer {
         let text = value[NetBoxDescription.field]?.text ?? ""
         let parts = ["\(host)", row.fields[.dnsName] ?? "", text.isEmpty ? "" : "(\(text))"]
         return (key, .others(label: parts.filter { !$0.isEmpty }.joined(separator: " ")))
+    }
+
+    /// The rows at a claim's address that have no mark.
+    package func unmarkedRows(at claim: ClaimedAddress) async throws(ProviderError) -> [UnmarkedRow]
+    {
+        guard let address = claim.address else { return [] }
+        let vrf = try await table(of: claim.pool)
+        return try await client.list(
+            .address, fields: "\(NetBoxRow.addressFields),\(NetBoxDescription.field)",
+            where: [("address", "\(address)")]
+        ) { value -> UnmarkedRow? in
+            guard let row = NetBoxRow.address(value), row.mark == nil, row.vrf == vrf,
+                let place = Self.allocated(row), place.address == address
+            else { return nil }
+            return UnmarkedRow(
+                place, for: NetBoxDescription.holder(in: value[NetBoxDescription.field]?.text ?? ""),
+                namesDevice: row.fields[.dnsName] != "" || row.fields[.interface] != "")
+        }
+    }
+
+    /// Writes an allocation's mark to a row that has none.
+    package func takeBack(
+        _ left: UnmarkedRow, in place: ClaimPool, as label: AddressLabel
+    ) async throws(ProviderError) -> Bool {
+        let vrf = try await table(of: place)
+        let found = try await rows(with: left.place.address, vrf: vrf)
+        guard let row = found.first(where: { Self.allocated($0) == left.place }), row.mark == nil
+        else { return false }
+        let path = "\(NetBoxModel.address.path)\(row.id)/"
+        let response = try await client.send(
+            .patch, path, body: .object(["custom_fields": mark(for: label, in: place, vrf: vrf)]),
+            headers: client.precondition(row))
+        guard response.isSuccess || [404, 412].contains(response.status) else {
+            throw ProviderError(
+                aboutOneObject: response, to: "PATCH \(path)",
+                needing: NetBoxModel.address.permission(to: "change"), token: client.token)
+        }
+        return response.isSuccess
     }
 
     /// Deletes a claim's address, or only unmarks it if somebody assigned or edited it.

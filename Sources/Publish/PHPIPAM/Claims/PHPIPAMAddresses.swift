@@ -59,12 +59,9 @@ package struct PHPIPAMAddresses: AddressServer {
     ) async throws(ProviderError) -> AllocatedAddress? {
         let networks = try await networks(for: place)
         let subnet = try subnet(of: place, networks)
-        let mark = AddressMark(
-            claim: GuestMark(claim: label.number, of: settings.cluster),
-            written: PHPIPAMDescription.written(for: label))
         var body: [String: JSONValue] = [
             PHPIPAMDescription.field: .string(PHPIPAMDescription.text(for: label.holder)),
-            networks.markField ?? PHPIPAMField.owner.rawValue: .string(mark.text),
+            networks.markField ?? PHPIPAMField.owner.rawValue: .string(mark(for: label).text),
         ]
         let answer: PHPIPAMAnswer
         if let address {
@@ -91,6 +88,43 @@ package struct PHPIPAMAddresses: AddressServer {
                 remedy: "check that ipam.phpipam.url points to phpIPAM")
         }
         return AllocatedAddress(object: "\(id)", address: made)
+    }
+
+    private func mark(for label: AddressLabel) -> AddressMark {
+        AddressMark(
+            claim: GuestMark(claim: label.number, of: settings.cluster),
+            written: PHPIPAMDescription.written(for: label))
+    }
+
+    /// The rows at a claim's address that have no mark, and room for one.
+    package func unmarkedRows(at claim: ClaimedAddress) async throws(ProviderError) -> [UnmarkedRow]
+    {
+        guard let address = claim.address else { return [] }
+        let networks = try await networks(for: claim.pool)
+        let vrf = networks.vrf(of: claim.pool.routingDomain)
+        return try await reader.rows(of: [address], networks)
+            .filter { $0.hasRoomForMark(networks) && $0.mayLie(in: vrf, networks) }.map { row in
+                let name = row.fields[.hostname] ?? ""
+                let isNamed = !name.isEmpty && !claim.names.mayGive(name, to: address)
+                return UnmarkedRow(
+                    AllocatedAddress(object: "\(row.id)", address: address),
+                    for: PHPIPAMDescription.holder(in: row.description),
+                    namesDevice: isNamed || row.fields[.mac] != "" || row.isForOther)
+            }
+    }
+
+    /// Writes an allocation's mark to a row that has none.
+    package func takeBack(
+        _ left: UnmarkedRow, in place: ClaimPool, as label: AddressLabel
+    ) async throws(ProviderError) -> Bool {
+        let networks = try await reader.networks(needsVRFs: false)
+        guard let id = Int(left.place.object), let row = try await reader.row(id, networks),
+            row.hasRoomForMark(networks), row.address == left.place.address,
+            let answer = try await client.change(
+                row, row.marking(mark(for: label), networks), networks)
+        else { return false }
+        guard answer.isSuccess else { throw ProviderError(ProviderError(refusal: answer).reason) }
+        return true
     }
 
     /// Finds a claim's address by the claim number in its mark, even after an interrupted claim.

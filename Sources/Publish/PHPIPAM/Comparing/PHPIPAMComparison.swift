@@ -239,10 +239,7 @@ extension PHPIPAMComparison {
         _ guest: IPAMGuest, _ interface: IPAMGuest.Interface, _ row: PHPIPAMRow,
         _ wanted: FieldValues
     ) -> Bool {
-        // Without a custom field, the mark is written to `owner`.
-        guard row.mark == nil, !row.isForOther,
-            networks.markField != nil || row.fields[.owner] == ""
-        else { return false }
+        guard row.hasRoomForMark(networks), !row.isForOther else { return false }
         let mac = row.fields[.mac] ?? ""
         guard mac.isEmpty || mac != interface.mac?.description && wasReleased(row, by: guest) else {
             return mac == interface.mac?.description

@@ -82,7 +82,7 @@ package struct PHPIPAMRow: Hashable, Sendable {
         let name = fields[.hostname] ?? ""
         let known = [claims[mark.guest.claim]?.names, names].compactMap(\.self)
         guard mark.isCreated,
-            known.contains(where: { $0.gives(name, to: address) || $0.former.contains(name) })
+            known.contains(where: { $0.mayGive(name, to: address) })
         else { return mark.written }
         return mark.written.merging([PHPIPAMField.hostname.rawValue: PHPIPAMField.digest(name)]) {
             $1
@@ -128,6 +128,11 @@ package struct PHPIPAMRow: Hashable, Sendable {
     /// The mark is this cluster's, and was made for this address.
     func isOurs(_ settings: PHPIPAMSettings, _ claims: ClaimedAddresses) -> Bool {
         guestMark(settings) != nil && !isRenumbered(claims)
+    }
+
+    /// Whether it has no mark, nor a person's text in `owner` if marks stand there.
+    func hasRoomForMark(_ networks: PHPIPAMNetworks) -> Bool {
+        mark == nil && (networks.markField != nil || fields[.owner] == "")
     }
 
     /// What has to be written to give the row a mark.
