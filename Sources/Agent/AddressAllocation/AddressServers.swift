@@ -11,16 +11,23 @@ package final class AddressServers: Sendable {
         let server: any AddressServer
         let networks: [CIDR]
         let reader: HeldAddressReader
+        let copy = HeldAddressCopy()
 
         /// Creates an entry. `networks` is empty for a server that is only asked what is held.
         package init(_ server: any AddressServer, givesIn networks: [CIDR] = []) {
             self.server = server
             self.networks = networks
-            reader = HeldAddressReader(server)
+            reader = HeldAddressReader(server, copy: copy)
         }
 
         /// The server's name in the settings.
         package var name: String { server.name }
+
+        /// Keeps this host's copy of what others hold in the networks up to date, until the task is
+        /// cancelled.
+        package func keepCopy(of networks: @Sendable () async -> [ClaimPool]) async {
+            await copy.follow(server, networks: networks)
+        }
 
         /// Whether claims in this pool are allocated at this server (its `claim_networks`).
         func gives(in pool: ClaimPool) -> Bool { networks.contains { $0.contains(pool.subnet) } }
@@ -41,8 +48,18 @@ package final class AddressServers: Sendable {
     ///
     /// - Parameter cluster: the one whose marks they take for ours.
     package func replace(with new: [Entry], marking cluster: ClusterID? = nil) {
+        for entry in new {
+            let former = current?.first { $0.name == entry.name }
+            if let former { entry.copy.resume(from: former.copy) }
+        }
         entries.withLock { $0 = new }
         markingCluster.withLock { $0 = cluster }
+    }
+
+    /// What others hold at the servers, at once and from this host's copies. The next call gets
+    /// newer ones, which also cover `pool`.
+    package func held(including pool: ClaimPool? = nil) -> HeldAddresses {
+        HeldAddresses(tables: (current ?? []).map { ($0.name, $0.copy.table(for: pool)) })
     }
 
     /// `false` if the servers were made for another cluster's marks, as just after a restore.
@@ -63,11 +80,13 @@ actor HeldAddressReader {
     }
 
     private let server: any AddressServer
+    private let copy: HeldAddressCopy
     private var reads: [ClaimPool: Reads] = [:]
     private var lastSubnets: [ServerSubnet]?
 
-    init(_ server: any AddressServer) {
+    init(_ server: any AddressServer, copy: HeldAddressCopy) {
         self.server = server
+        self.copy = copy
     }
 
     func held(in pool: ClaimPool) async throws(ProviderError) -> [AddressRange] {
@@ -105,10 +124,10 @@ actor HeldAddressReader {
 
     private func read(at pool: ClaimPool) async -> Answer {
         do throws(ProviderError) {
+            let held = try await server.held(in: pool)
+            copy.compare(with: held, in: pool)
             return .success(
-                try await server.held(in: pool).compactMap {
-                    AddressRange(first: $0.lowerBound, last: $0.upperBound)
-                })
+                held.compactMap { AddressRange(first: $0.lowerBound, last: $0.upperBound) })
         } catch {
             return .failure(error)
         }

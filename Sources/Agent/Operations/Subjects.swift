@@ -91,16 +91,21 @@ package struct Subjects: Sendable {
             store: store, peers: peers, files: files, addressClaims: claims, network: network,
             departures: GuestDepartures(store: store, exists: guestExists, collectNow: collectNow))
     }
-    var addresses: AddressListOperations { .init(store: store, files: files, hints: network.hints) }
+    var addresses: AddressListOperations {
+        .init(store: store, files: files, hints: network.hints, servers: addressServers)
+    }
     var networks: NetworkOperations {
-        .init(store: store, files: files, memberList: memberList, hints: network.hints)
+        .init(
+            store: store, files: files, memberList: memberList, hints: network.hints,
+            servers: addressServers)
     }
     var networkEdits: NetworkEditOperations {
-        .init(editor: editor, files: files, newDomains: newDomains)
+        .init(editor: editor, files: files, newDomains: newDomains, servers: addressServers)
     }
     var scans: ScanOperations { .init(store: store, peers: peers, network: network) }
     var search: SearchOperations {
-        .init(store: store, hosts: hosts, files: files, hints: network.hints)
+        .init(
+            store: store, hosts: hosts, files: files, hints: network.hints, servers: addressServers)
     }
     var zones: ZoneOperations { .init(store: store, parts: parts, files: files) }
     var zoneEdits: ZoneEditOperations {

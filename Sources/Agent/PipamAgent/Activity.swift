@@ -22,6 +22,8 @@ struct Activity: LastingWork {
     let publishing: [ReconcilerLoop]
     /// The IPAM servers, which know addresses that others hold.
     let addressServers: [AddressServers.Entry]
+    /// The networks in which views show what others hold there.
+    let networks: @Sendable () async -> [ClaimPool]
     /// The cluster whose marks count as ours at these providers and servers.
     let markingCluster: ClusterID
     /// Follows the settings file that hosts share, until the task is cancelled.
@@ -41,6 +43,9 @@ struct Activity: LastingWork {
             group.addTask { await watchDevices() }
             group.addTask { await watchTags() }
             group.addTask { await followSettings() }
+            for server in addressServers {
+                group.addTask { await server.keepCopy(of: networks) }
+            }
             for loop in publishing {
                 group.addTask { await loop.run() }
             }

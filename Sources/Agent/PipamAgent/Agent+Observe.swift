@@ -88,6 +88,7 @@ extension Agent {
                 loaded.configuration, cluster: markingCluster, interim: interim),
             addressServers: try loaded.configuration.makeAddressServers(
                 cluster: markingCluster, interim: interim, stateStore: stateStore),
+            networks: { await stateStore.state.networks.all().map(\.network.pool) },
             markingCluster: markingCluster,
             followSettings: { await files.run { try await adopt($0) } })
     }

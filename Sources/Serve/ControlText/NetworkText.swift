@@ -158,11 +158,13 @@ extension AddressRow {
             + (routingDomain == "global" ? "" : "@\(routingDomain)")
     }
 
-    /// What to say of a range that nobody uses.
+    /// What to say of a range in which pipam knows no single user.
     var gapText: String {
         let size =
             count == 1 ? "1 address" : "\(amount(count))\(count > 1 << 32 ? " of" : "") addresses"
-        return "\(size), \(Self.unused)"
+        guard let holder, holder.kind == .ipam else { return "\(size), \(Self.unused)" }
+        return "\(size), held as \(holder.evidence)"
+            + (holder.name.isEmpty ? "" : ": \(holder.name)")
     }
 
     /// The address and its users, without a full stop.
@@ -219,6 +221,9 @@ extension AddressHolder {
         // The name of a further address at a guest's NIC is "behind NAME".
         if kind == .device, let vmid, TableLayout.current.isTerminal {
             return "\(name) (guest \(vmid))"
+        }
+        if kind == .ipam, TableLayout.current.isBrief {
+            return name.isEmpty ? evidence : "\(name) (\(provider ?? evidence))"
         }
         let state = status.flatMap { $0 == "running" ? nil : " (\($0))" } ?? ""
         let parts = [

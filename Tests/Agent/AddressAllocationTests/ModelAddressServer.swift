@@ -56,6 +56,12 @@ actor ModelAddressServer: AddressServer {
         return entries.filter { $0.number == nil }.map { $0.address...$0.address }
     }
 
+    func holdings(in pools: [ClaimPool]) throws(ProviderError) -> [ClaimPool: [Holding]] {
+        if let failure { throw failure }
+        let others = entries.filter { $0.number == nil }.map { Holding($0.address...$0.address) }
+        return pools.reduce(into: [:]) { $0[$1] = others }
+    }
+
     func allocate(
         _ address: IPAddress?, in place: ClaimPool, as label: AddressLabel
     ) async throws(ProviderError) -> AllocatedAddress? {

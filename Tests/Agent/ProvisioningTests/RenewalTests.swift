@@ -219,6 +219,7 @@ private actor OneAddressServer: AddressServer {
     func kept(_ number: UInt64) -> [KeptAddress] { edited }
     func unmarkedRows(at claim: ClaimedAddress) -> [UnmarkedRow] { [] }
     func takeBack(_ row: UnmarkedRow, in pool: ClaimPool, as label: AddressLabel) -> Bool { false }
+    func holdings(in pools: [ClaimPool]) -> [ClaimPool: [Holding]] { [:] }
     func find(_ number: UInt64) -> AllocatedAddress? { nil }
     func rows(of claims: [ClaimedAddress]) -> [UInt64: [ClaimRow]] { [:] }
 }

@@ -48,6 +48,7 @@ def check_entries(site, server):
     site.run("address remove printer")
     becomes("the new one goes", rows, [61])
     server.add_address("10.0.5.62")
+    wait("search shows the colleague's row", lambda: "ipam" in site.run("search 10.0.5.62").stdout)
     site.run("undo")
     wait("a conflict", lambda: "two holders: the entry printer" in site.run("conflicts").stdout)
     check("the colleague's row has no mark", bool(server.marks()["10.0.5.62"]), False)

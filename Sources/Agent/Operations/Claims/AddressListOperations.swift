@@ -1,3 +1,4 @@
+import AddressAllocation
 import ClusterMembership
 import ClusterState
 import Control
@@ -9,6 +10,7 @@ struct AddressListOperations: Sendable {
     let store: ControlStore
     let files: SettingsProposer?
     let hints: DeviceHints
+    let servers: AddressServers
 
     var routes: [Route] { [Route(ClaimAPI.list, list)] }
 
@@ -34,10 +36,19 @@ struct AddressListOperations: Sendable {
             claims: claims.sorted { ($0.pool, $0.address) < ($1.pool, $1.address) }
                 .map(AddressClaim.init))
         if owner == nil {
-            answer.addresses = state.usedAddresses { address in
+            let isAsked = { (address: ScopedAddress) in
                 subnet?.contains(address.address) ?? true
                     && address.routingDomain == (domain ?? address.routingDomain)
-            }.map { hints.adding(to: AddressRow($0, among: conflicts)) }
+            }
+            // What others hold at IPAM servers is listed only on request.
+            let held = query.kind == .ipam ? servers.held(including: pool) : nil
+            let addresses =
+                held.map { Set($0.singles.map(\.address).filter(isAsked)).sorted() }
+                ?? state.usedAddresses(where: isAsked)
+            answer.addresses = addresses.map { address in
+                let row = hints.adding(to: AddressRow(address, among: conflicts))
+                return held?.adding(to: row, in: state) ?? row
+            }
         }
         return select(
             from: query.kind.map(answer.only) ?? answer, by: query.filter, pool: filterPool,

@@ -1,3 +1,4 @@
+import AddressAllocation
 package import ClusterState
 import Control
 import ControlServing
@@ -25,12 +26,17 @@ extension AddressRow {
         isConflict = conflicts.includes(entry)
     }
 
-    init(_ row: NetworkUsage.Row, of network: Network, among conflicts: AddressConflicts) {
+    init(
+        _ row: NetworkUsage.Row, of network: Network, among conflicts: AddressConflicts,
+        held: HeldAddresses
+    ) {
         switch row {
         case .address(let address):
             self.init(address, among: conflicts)
             // Only this host's file knows why it is used.
-            guard holder == nil, others.isEmpty else { return }
+            guard holder == nil, others.isEmpty,
+                (network.gateways + network.nameServers).contains(address.address)
+            else { break }
             let kind: AddressHolder.Kind =
                 network.gateways.contains(address.address) ? .gateway : .nameServer
             holder = AddressHolder(kind, name: "", evidence: "declared in [smart_proxy]")
@@ -41,6 +47,7 @@ extension AddressRow {
             count = UInt64(shown: min(range.last.number - range.first.number, .max - 1) + 1)
             holder = kept.map { AddressHolder($0, at: first, in: conflicts.state) }
         }
+        self = held.adding(to: self, in: conflicts.state)
     }
 }
 

@@ -1,3 +1,4 @@
+import AddressAllocation
 import ClusterMembership
 import ClusterState
 import Control
@@ -10,6 +11,7 @@ struct NetworkEditOperations: Sendable {
     let editor: Editor
     let files: SettingsProposer?
     let newDomains: NewDomainCheck
+    let servers: AddressServers
 
     var routes: [Route] {
         [
@@ -70,7 +72,8 @@ struct NetworkEditOperations: Sendable {
             let conflicts = AddressConflicts(
                 in: state, files: files, atSeconds: editor.store.clock())
             return NetworkChangeAnswer(
-                subject, outcome, index: result.index, among: conflicts, file: file)
+                subject, outcome, index: result.index, among: conflicts, file: file,
+                atServers: servers.held(including: subject.pool))
         }
         planned.warnings = warnings(about: change, of: edit, subject)
         return planned.about(
@@ -132,7 +135,7 @@ extension KnownNetwork {
 extension NetworkChangeAnswer {
     fileprivate init(
         _ subject: Network, _ outcome: Outcome, index: UInt64, among conflicts: AddressConflicts,
-        file: NetworkFile
+        file: NetworkFile, atServers: HeldAddresses
     ) {
         let state = conflicts.state
         let prefix = "\(subject.prefix)"
@@ -142,7 +145,8 @@ extension NetworkChangeAnswer {
             return
         }
         guard outcome != .removed else { return }
-        network = conflicts.summaries(of: [NetworkResolver(state, file: file)[subject.pool]]).first
+        let known = NetworkResolver(state, file: file)[subject.pool]
+        network = conflicts.summaries(of: [known], held: atServers).first
         namedGuests = state.guests.count { id, entry in
             entry.usedAddresses.contains { address in
                 subject.contains(state.published(address))

@@ -1,3 +1,4 @@
+import AddressAllocation
 import ClusterMembership
 import ClusterState
 import Control
@@ -13,6 +14,7 @@ struct NetworkOperations: Sendable {
     let files: SettingsProposer?
     let memberList: MemberListOperations
     let hints: DeviceHints
+    let servers: AddressServers
 
     var routes: [Route] { [Route(NetworkAPI.list, list), Route(NetworkAPI.show, show)] }
 
@@ -22,7 +24,7 @@ struct NetworkOperations: Sendable {
         return NetworkListAnswer(
             index: state.index,
             networks: conflicts.summaries(
-                of: NetworkResolver(state, file: files.networkFile).listed))
+                of: NetworkResolver(state, file: files.networkFile).listed, held: servers.held()))
     }
 
     func show(_ query: NetworkQuery) async throws(ControlError) -> NetworkAnswer {
@@ -34,9 +36,11 @@ struct NetworkOperations: Sendable {
                 remedy: "give an address in that network")
         }
         let down = await hostsThatAreDown()
+        let held = servers.held(including: pool)
+        let ranges = held.ranges(in: pool)
         let answer = { @Sendable (state: ReplicatedState) -> NetworkAnswer in
             let known = NetworkResolver(state, file: files.networkFile)[pool]
-            let usage = NetworkUsage(of: known, in: state)
+            let usage = NetworkUsage(of: known, in: state, held: ranges)
             let all = AddressConflicts(in: state, files: files, atSeconds: store.clock())
             let conflicts = all.addresses(where: known.network.contains)
             let (rows, next) = usage.rows(from: from, limit: query.limit)
@@ -46,13 +50,16 @@ struct NetworkOperations: Sendable {
                 conflicts: conflicts.prefix(query.limit).map {
                     hints.adding(to: AddressRow($0, among: all))
                 },
-                rows: rows.map { hints.adding(to: AddressRow($0, of: known.network, among: all)) },
+                rows: rows.map {
+                    hints.adding(to: AddressRow($0, of: known.network, among: all, held: held))
+                },
                 next: next?.description,
                 unheard: HearingGaps(of: known, in: state, down: down).phrases)
             answer.origins = known.originList(path: files.settingsPath)
             return answer
         }
-        return await query.limit > Self.quickRows ? answer(store.state) : store.read(answer)
+        return await max(query.limit, ranges.count) > Self.quickRows
+            ? answer(store.state) : store.read(answer)
     }
 
     /// The hosts whose agents are down. Only the leader knows them, so it is asked only if several
@@ -68,13 +75,16 @@ struct NetworkOperations: Sendable {
 
 extension AddressConflicts {
     /// Summarises the utilisation and conflicts of each of these networks.
-    func summaries(of networks: some Collection<KnownNetwork>) -> [NetworkSummary] {
+    func summaries(
+        of networks: some Collection<KnownNetwork>, held: HeldAddresses
+    ) -> [NetworkSummary] {
         guard !networks.isEmpty else { return [] }
         let conflicts = PrefixIndex(addresses(), address: \.self)
         let seen = SeenInfrastructure(state)
         return networks.map {
             NetworkSummary(
-                $0, NetworkUsage(of: $0, in: state, seen: seen),
+                $0,
+                NetworkUsage(of: $0, in: state, seen: seen, held: held.ranges(in: $0.network.pool)),
                 conflicts: conflicts.overlapping($0.network.pool).count)
         }
     }

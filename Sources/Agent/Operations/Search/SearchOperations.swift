@@ -1,3 +1,4 @@
+import AddressAllocation
 import ClusterMembership
 import ClusterState
 import Control
@@ -12,6 +13,7 @@ struct SearchOperations: Sendable {
     let hosts: HostOperations
     let files: SettingsProposer?
     let hints: DeviceHints
+    let servers: AddressServers
 
     var routes: [Route] { [Route(SearchAPI.search, search)] }
 
@@ -27,11 +29,14 @@ struct SearchOperations: Sendable {
     private func find(_ query: SearchQuery, in state: ReplicatedState) -> (
         answer: SearchAnswer, hosts: [String]
     ) {
+        let pattern = SearchPattern(query.text)
+        let asked = pattern.address.flatMap { CIDR($0, prefixLength: $0.bitWidth) }
         let search = Search(
-            pattern: SearchPattern(query.text), limit: query.isUnlimited ? .max : query.limit,
+            pattern: pattern, limit: query.isUnlimited ? .max : query.limit,
             state: state,
             aliases: AliasIndex(state), hints: hints, nowSeconds: store.clock(),
-            conflicts: AddressConflicts(in: state, files: files, atSeconds: store.clock()))
+            conflicts: AddressConflicts(in: state, files: files, atSeconds: store.clock()),
+            held: servers.held(including: asked.map { ClaimPool($0) }))
         guard !query.isForRecords else { return (search.recordAnswer, []) }
         guard !query.isForDevices else { return (search.deviceAnswer, []) }
         return (search.answer(files.networkFile), search.hosts.prefix(search.limit).map(\.item))
@@ -50,6 +55,7 @@ private struct Search {
     let hints: DeviceHints
     let nowSeconds: UInt64
     let conflicts: AddressConflicts
+    let held: HeldAddresses
 
     func answer(_ file: NetworkFile) -> SearchAnswer {
         var answer = SearchAnswer(index: state.index, time: nowSeconds)
@@ -68,9 +74,9 @@ private struct Search {
         let networks = networks(file)
         let records = records.filter { $0.item.type != .ptr || matchesTarget(of: $0.item) }
         answer.addresses = addresses.prefix(limit).map {
-            hints.adding(to: AddressRow($0.item, among: conflicts))
+            hints.adding(to: held.adding(to: AddressRow($0.item, among: conflicts), in: state))
         }
-        answer.networks = conflicts.summaries(of: networks.prefix(limit).map(\.item))
+        answer.networks = conflicts.summaries(of: networks.prefix(limit).map(\.item), held: held)
         answer.records = shown(records.map(\.item))
         answer.isCut = max(guests.count, addresses.count, networks.count, records.count) > limit
         let best: [SearchAnswer.Section: SearchPattern.Match?] = [
@@ -229,6 +235,7 @@ private struct Search {
             found = state.usedAddresses { pattern.match($0.address) != nil }
                 .map { (pattern.match($0.address), $0) }
         }
+        found += heldAddresses
         // A whole address is answered even if nothing but a range has it, or nothing at all.
         if let address = pattern.address, !found.contains(where: { $0.0 == .whole }) {
             found.append((.whole, ScopedAddress(address)))
@@ -266,6 +273,15 @@ private struct Search {
             }
         }
         return Self.ranked(found + devicesByHints)
+    }
+
+    /// The addresses that others hold at IPAM servers, and that match or whose holder does.
+    private var heldAddresses: [(SearchPattern.Match?, ScopedAddress)] {
+        held.singles.compactMap { address, holder in
+            let isName = pattern.address == nil && pattern.network == nil
+            let byName: SearchPattern.Match? = isName && pattern.match(holder) != nil ? .part : nil
+            return (pattern.match(address.address) ?? byName).map { ($0, address) }
+        }
     }
 
     private var devicesByHints: [(SearchPattern.Match?, ScopedAddress)] {

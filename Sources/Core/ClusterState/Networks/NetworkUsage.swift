@@ -20,14 +20,20 @@ package struct NetworkUsage: Sendable {
     /// The addresses that are not available: those never given to a claim, and those where a device
     /// or something behind a guest was seen.
     private let taken: [ClosedRange<UInt128>]
+    /// The ranges and subnets that others hold at IPAM servers.
+    private let heldRanges: [ClosedRange<UInt128>]
     /// How many addresses guests have.
     package let guestCount: UInt128
 
     /// Computes a network's usage. The cost grows with the number of runs of adjacent addresses.
     ///
     /// - Parameter seen: that of the whole state, if several networks are counted.
-    package init(of known: KnownNetwork, in state: ReplicatedState, seen: SeenInfrastructure? = nil)
-    {
+    /// - Parameter held: what others hold at IPAM servers. A single address counts as used, and a
+    ///   range only as not available.
+    package init(
+        of known: KnownNetwork, in state: ReplicatedState, seen: SeenInfrastructure? = nil,
+        held: [ClosedRange<IPAddress>] = []
+    ) {
         let network = known.network
         let seen = seen ?? SeenInfrastructure(state, overlapping: network.pool)
         self.network = network
@@ -35,9 +41,12 @@ package struct NetworkUsage: Sendable {
         let table = state.addressTable
         let own = (network.gateways + network.nameServers).filter(network.prefix.contains)
         let numbers = { (addresses: [IPAddress]) in addresses.map { $0.number...$0.number } }
-        used = TakenNumbers(usedIn: pool, of: table, seen: seen, besides: numbers(own)).runs
+        let others = held.map { $0.lowerBound.number...$0.upperBound.number }
+        heldRanges = others.filter { $0.lowerBound < $0.upperBound }
+        let singles = numbers(own) + others.filter { $0.lowerBound == $0.upperBound }
+        used = TakenNumbers(usedIn: pool, of: table, seen: seen, besides: singles).runs
         let inner = state.innerNumbers(of: pool, choosingIn: network.ranges.map(\.numbers))
-        let spared = numbers(own + known.likelyGateways) + inner
+        let spared = numbers(own + known.likelyGateways) + inner + others
         taken =
             TakenNumbers(
                 forClaimsIn: pool, of: table, resort: .last, seen: seen, besides: spared
@@ -80,7 +89,7 @@ package struct NetworkUsage: Sendable {
         let ranges = kept.map(\.range.numbers)
         var ahead = ranges.indices.sorted { ranges[$0].lowerBound < ranges[$1].lowerBound }[...]
         var around: [Int] = []
-        let ends: [UInt128] = (ranges + network.ranges.map(\.numbers)).flatMap {
+        let ends: [UInt128] = (ranges + heldRanges + network.ranges.map(\.numbers)).flatMap {
             [$0.lowerBound > 0 ? $0.lowerBound - 1 : .max, $0.upperBound]
         }
         var borders = ends.sorted()[...]

@@ -9,6 +9,10 @@ package protocol AddressServer: Sendable {
     /// The addresses in a network that others have; those with our mark are left out. Reads only.
     func held(in pool: ClaimPool) async throws(ProviderError) -> [ClosedRange<IPAddress>]
 
+    /// The same for several networks at once, with the holders. Leaves out a network about which
+    /// the server cannot tell, as when it lacks its VRF.
+    func holdings(in pools: [ClaimPool]) async throws(ProviderError) -> [ClaimPool: [Holding]]
+
     /// Whether the server's own choice of the next address avoids everything that `held` returns.
     func choosesFreeAddress(in pool: ClaimPool) async throws(ProviderError) -> Bool
 

@@ -8,9 +8,9 @@ package struct NetBoxAddresses: AddressServer {
     /// The provider's name in settings and messages.
     package var name: String { ProviderName.netBox }
 
-    private let client: NetBoxClient
+    let client: NetBoxClient
     private let settings: NetBoxSettings
-    private let lookUp: ClaimedAddresses.Lookup
+    let lookUp: ClaimedAddresses.Lookup
     private var cluster: ClusterID { settings.cluster }
     private var defaults: NetBoxDefaults { settings.defaults }
 
@@ -24,94 +24,19 @@ package struct NetBoxAddresses: AddressServer {
         client = try NetBoxClient(settings)
     }
 
-    // MARK: Others' addresses
-
-    /// Lists what cannot be claimed: addresses without our mark, ranges that are reserved or marked
-    /// as populated, and ranges and prefixes that are marked as utilized.
-    package func held(
-        in place: ClaimPool
-    ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
-        let vrf = try await table(of: place)
-        let addresses = try await client.rows(.address, where: "parent", in: [place.subnet])
-        let claims = await lookUp(addresses.compactMap { $0.mark?.claim })
-        let others = addresses.filter { $0.vrf == vrf && !isOurs($0, claims) }
-            .compactMap(\.host).filter(place.subnet.contains)
-        return try await others.map { $0...$0 } + ranges(in: place, vrf: vrf).map(\.addresses)
-            + utilizedPrefixes(in: place, vrf: vrf)
-    }
-
-    private func isOurs(_ row: NetBoxRow, _ claims: ClaimedAddresses) -> Bool {
+    func isOurs(_ row: NetBoxRow, _ claims: ClaimedAddresses) -> Bool {
         settings.assumingOurs(row).mark?.belongs(to: cluster) == true && !row.isRenumbered(claims)
     }
 
-    /// Whether NetBox can be left to pick a free address. It skips only ranges marked as populated,
-    /// so any other blocked range or prefix rules that out.
-    package func choosesFreeAddress(in place: ClaimPool) async throws(ProviderError) -> Bool {
-        let vrf = try await table(of: place)
-        guard try await ranges(in: place, vrf: vrf).allSatisfy(\.isPopulated) else { return false }
-        return try await utilizedPrefixes(in: place, vrf: vrf).isEmpty
-    }
-
-    /// The IP ranges that overlap the pool and are reserved, or marked as populated or utilized.
-    private func ranges(
-        in place: ClaimPool, vrf: Int?
-    ) async throws(ProviderError) -> [(addresses: ClosedRange<IPAddress>, isPopulated: Bool)] {
-        // A filter by network would leave out those that only begin or end in it.
-        try await client.list(
-            .addressRange,
-            fields: "id,start_address,end_address,status,vrf,mark_populated,mark_utilized"
-        ).compactMap { range in
-            Self.reserved(range, vrf: vrf, in: place.subnet).map {
-                ($0, range["mark_populated"]?.flag ?? false)
-            }
-        }
-    }
-
-    /// The pool's addresses that lie in prefixes marked as utilized. A parent prefix counts only if
-    /// the pool has no prefix of its own: otherwise the flag says that the parent was divided up.
-    private func utilizedPrefixes(
-        in place: ClaimPool, vrf: Int?
-    ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
-        let marked = try await prefixes(where: ("mark_utilized", "true"), vrf: vrf)
-        let inside = marked.filter { place.subnet.contains($0) }.map(\.addresses)
-        guard marked.contains(where: { $0.contains(place.subnet) }),
-            try await prefixes(where: ("prefix", "\(place.subnet)"), vrf: vrf).isEmpty
-        else { return inside }
-        return [place.subnet.addresses]
-    }
-
-    private func prefixes(
-        where filter: (name: String, value: String), vrf: Int?
-    ) async throws(ProviderError) -> [CIDR] {
-        try await client.list(.prefix, fields: "id,prefix,vrf", where: [filter])
-            .filter { $0["vrf"]?["id"]?.integer == vrf }
-            .compactMap { $0["prefix"]?.text.flatMap { CIDR($0) } }
-    }
-
-    /// The addresses of a NetBox IP range if it is in the VRF, overlaps `network`, and is reserved
-    /// or marked as populated or utilized; otherwise `nil`.
-    private static func reserved(
-        _ range: JSONValue, vrf: Int?, in network: CIDR
-    ) -> ClosedRange<IPAddress>? {
-        let isMarked = ["mark_populated", "mark_utilized"].contains { range[$0]?.flag ?? false }
-        let isReserved = isMarked || range["status"]?["value"]?.text == "reserved"
-        guard isReserved, range["vrf"]?["id"]?.integer == vrf,
-            let first = range["start_address"]?.text.flatMap({ InterfaceAddress($0)?.address }),
-            let last = range["end_address"]?.text.flatMap({ InterfaceAddress($0)?.address }),
-            first <= last, network.addresses.overlaps(first...last)
-        else { return nil }
-        return first...last
-    }
-
     /// Fetches NetBox's VRFs into an otherwise empty context.
-    private func tables() async throws(ProviderError) -> NetBoxContext {
+    func tables() async throws(ProviderError) -> NetBoxContext {
         var context = NetBoxContext()
         for value in try await client.list(.vrf, fields: "id,name") { context.add(vrf: value) }
         return context
     }
 
     /// The VRF of a routing domain; `nil` for the global table.
-    private func table(of place: ClaimPool) async throws(ProviderError) -> Int? {
+    func table(of place: ClaimPool) async throws(ProviderError) -> Int? {
         guard place.routingDomain != .global else { return nil }
         let name = place.routingDomain.name
         let found = try await tables().vrfs(of: place.routingDomain)
@@ -301,7 +226,8 @@ package struct NetBoxAddresses: AddressServer {
                 let place = Self.allocated(row), place.address == address
             else { return nil }
             return UnmarkedRow(
-                place, for: NetBoxDescription.holder(in: value[NetBoxDescription.field]?.text ?? ""),
+                place,
+                for: NetBoxDescription.holder(in: value[NetBoxDescription.field]?.text ?? ""),
                 namesDevice: row.fields[.dnsName] != "" || row.fields[.interface] != "")
         }
     }

@@ -82,12 +82,7 @@ extension NetBoxReader {
             .address, fields: "id,assigned_object_type,assigned_object",
             where: asked.map { ("id", "\($0)") })
         for row in rows {
-            guard let id = row["id"]?.integer, let object = row["assigned_object"],
-                let name = object["name"]?.text ?? object["display"]?.text
-            else { continue }
-            let holder = object["device"] ?? object["virtual_machine"]
-            details.holders[id] = [holder?["name"]?.text ?? holder?["display"]?.text, name]
-                .compactMap(\.self).joined(separator: " ")
+            if let id = row["id"]?.integer { details.holders[id] = row.assignedObject }
         }
         return details
     }
@@ -96,5 +91,17 @@ extension NetBoxReader {
     func newFields(_ defaults: NetBoxDefaults) async throws(ProviderError) -> NetBoxDetails {
         try await client.list(.customField, fields: "id,name,type,object_types,required,default")
             .reduce(into: NetBoxDetails(defaults)) { $0.add(customField: $1) }
+    }
+}
+
+extension JSONValue {
+    /// What an address of the API is assigned to, such as "switch1 eth0"; `nil` for nothing.
+    var assignedObject: String? {
+        guard let object = self["assigned_object"],
+            let name = object["name"]?.text ?? object["display"]?.text
+        else { return nil }
+        let holder = object["device"] ?? object["virtual_machine"]
+        return [holder?["name"]?.text ?? holder?["display"]?.text, name].compactMap(\.self)
+            .joined(separator: " ")
     }
 }

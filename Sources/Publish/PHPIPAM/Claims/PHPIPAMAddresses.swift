@@ -29,17 +29,30 @@ package struct PHPIPAMAddresses: AddressServer {
         in place: ClaimPool
     ) async throws(ProviderError) -> [ClosedRange<IPAddress>] {
         let networks = try await networks(for: place)
-        let rows = try await rows(in: place, networks)
-        let claims = await lookUp(rows.compactMap { $0.mark?.guest.claim })
         let vrf = networks.vrf(of: place.routingDomain)
-        let around = try? subnet(around: place, networks)
-        let full = networks.subnets.values.filter { subnet in
-            subnet.isFull && subnet.vrf == vrf
-                && (subnet.id == around?.id || place.subnet.contains(subnet.network))
+        var listing = try await reader.everything(
+            networks, in: [place.subnet], needing: settings.sections)
+        if let gap = listing.gaps.first(where: { $0.subnet.map { $0.vrf == vrf } ?? false }) {
+            let prefix = place.subnet
+            guard prefix.network.bitWidth - prefix.prefixLength <= Self.searchableBits else {
+                throw gap.error
+            }
+            let space = AddressSpace(ScopedAddress(prefix.network))
+            try await reader.fill(&listing, with: prefix.numbers.map(space.address), networks)
         }
-        return (full + nested(in: place, networks).filter { !full.contains($0) })
-            .map(\.network.addresses)
-            + rows.filter { !$0.isOurs(settings, claims) }.map { $0.address...$0.address }
+        return await holdings(in: [place], listing, networks).values.joined().map(\.addresses)
+    }
+
+    /// The same for several networks, with each row's host name and description. Subnets that
+    /// phpIPAM cannot list are left out, since a search would take a request for each address.
+    package func holdings(
+        in pools: [ClaimPool]
+    ) async throws(ProviderError) -> [ClaimPool: [Holding]] {
+        let networks = try await reader.networks(
+            needsVRFs: pools.contains { $0.routingDomain != .global })
+        let listing = try await reader.everything(
+            networks, in: pools.map(\.subnet), needing: settings.sections)
+        return await holdings(in: pools, listing, networks)
     }
 
     /// Whether phpIPAM can pick a free address. Its `first_free` fails if the subnet has nested
@@ -192,7 +205,9 @@ package struct PHPIPAMAddresses: AddressServer {
 
     /// Adds the digest of each host name that phpIPAM has looked up to the mark of its row.
     package func recordResolvedNames(of claims: [ClaimedAddress]) async throws(ProviderError) {
-        let named = claims.filter { !$0.names.former.union($0.names.current.values.joined()).isEmpty }
+        let named = claims.filter {
+            !$0.names.former.union($0.names.current.values.joined()).isEmpty
+        }
         guard !named.isEmpty else { return }
         let known = ClaimedAddresses(named)
         let networks = try await reader.networks(needsVRFs: false)
@@ -226,22 +241,29 @@ package struct PHPIPAMAddresses: AddressServer {
     /// A network with up to so many bits for hosts can be searched address by address.
     private static let searchableBits = 8
 
-    /// All rows in a network and its VRF, whatever their section.
-    private func rows(
-        in place: ClaimPool, _ networks: PHPIPAMNetworks
-    ) async throws(ProviderError) -> [PHPIPAMRow] {
-        let prefix = place.subnet
-        let vrf = networks.vrf(of: place.routingDomain)
-        var listing = try await reader.everything(
-            networks, in: [prefix], needing: settings.sections)
-        if let gap = listing.gaps.first(where: { $0.subnet.map { $0.vrf == vrf } ?? false }) {
-            guard prefix.network.bitWidth - prefix.prefixLength <= Self.searchableBits else {
-                throw gap.error
-            }
-            let space = AddressSpace(ScopedAddress(prefix.network))
-            try await reader.fill(&listing, with: prefix.numbers.map(space.address), networks)
+    /// What others hold in each network and its VRF, whatever the section.
+    private func holdings(
+        in pools: [ClaimPool], _ listing: PHPIPAMListing, _ networks: PHPIPAMNetworks
+    ) async -> [ClaimPool: [Holding]] {
+        let claims = await lookUp(listing.rows.compactMap { $0.mark?.guest.claim })
+        let others = PrefixIndex(listing.rows.filter { !$0.isOurs(settings, claims) }) {
+            ScopedAddress($0.address)
         }
-        return listing.rows.filter { prefix.contains($0.address) && $0.mayLie(in: vrf, networks) }
+        return pools.reduce(into: [:]) { held, place in
+            let vrf = networks.vrf(of: place.routingDomain)
+            let around = try? subnet(around: place, networks)
+            let full = networks.subnets.values.filter { subnet in
+                subnet.isFull && subnet.vrf == vrf
+                    && (subnet.id == around?.id || place.subnet.contains(subnet.network))
+            }
+            let subnets = full + nested(in: place, networks).filter { !full.contains($0) }
+            let rows = others.overlapping(place.subnet, in: .global)
+            held[place] =
+                subnets.map {
+                    Holding($0.network.addresses, by: ["subnet \($0.network)", $0.summary])
+                }
+                + rows.filter { $0.mayLie(in: vrf, networks) }.map(\.holding)
+        }
     }
 
     private func networks(
@@ -334,6 +356,10 @@ extension PHPIPAMRow {
 
     /// Whether the row looks as pipam leaves that of a former guest: unmarked and tagged Offline.
     fileprivate var wasLeftByGuest: Bool { isLeftOver && fields[.tag] == PHPIPAMComparison.offline }
+
+    fileprivate var holding: Holding {
+        Holding(address...address, by: [fields[.hostname], description, fields[.owner]])
+    }
 
     fileprivate var describedLabel: String {
         description.isEmpty ? label : "\(label) (\(description))"

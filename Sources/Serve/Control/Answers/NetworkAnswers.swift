@@ -16,6 +16,9 @@ package struct AddressHolder: Codable, Hashable, Sendable {
         case dhcp
         /// A device that is no guest was seen there; its name is its MAC address.
         case device
+        /// An address, range or subnet that somebody else holds at NetBox or phpIPAM, as this host
+        /// last read it; its name is what that server says about it.
+        case ipam
     }
 
     /// The kind of use.
@@ -32,6 +35,8 @@ package struct AddressHolder: Codable, Hashable, Sendable {
     package var key: String?
     /// When its key last wrote the record, even unchanged, in seconds since 1970.
     package var lastWritten: UInt64?
+    /// Of the kind `ipam`: the provider, "netbox" or "phpipam".
+    package var provider: String?
     /// The guest's number.
     package var vmid: UInt32?
     /// The guest's state, "destroyed", or after a restore "not back yet".
@@ -66,7 +71,7 @@ package struct AddressHolder: Codable, Hashable, Sendable {
     }
 }
 
-/// One address with its uses, or a gap: addresses that are not known to be in use.
+/// One address with its uses, or a gap: addresses that are in one range, or in none.
 package struct AddressRow: Codable, Hashable, Sendable {
     /// The address, or the first one of a gap.
     package let address: String

@@ -7,9 +7,10 @@
  *   fence: number, granted_at: number, expires_at?: number, follows_guest?: boolean, user?: string,
  *   is_id?: boolean, name?: string, vmid?: number}} AddressClaim
  * @typedef {{kind: string, name: string, evidence: string, since?: number, last_seen?: number,
- *   key?: string, last_written?: number, vmid?: number, status?: string, interface?: string,
- *   mac?: string, vendor?: string, reported_name?: string, dns_name?: string, note?: string,
- *   link?: string, aliases?: string[], fingerprint?: number, fence?: number}} AddressHolder
+ *   key?: string, last_written?: number, provider?: string, vmid?: number, status?: string,
+ *   interface?: string, mac?: string, vendor?: string, reported_name?: string, dns_name?: string,
+ *   note?: string, link?: string, aliases?: string[], fingerprint?: number,
+ *   fence?: number}} AddressHolder
  * @typedef {{index: number, time: number, claims: AddressClaim[],
  *   addresses?: AddressRow[]}} AddressListAnswer
  * @typedef {{first: string, last: string}} AddressRange

@@ -40,6 +40,7 @@ const KINDS = new Map([
   ['claim', ['Claim', 'C']],
   ['reservation', ['Foreman', 'F']],
   ['sdn', ['Proxmox IPAM', 'P']],
+  ['ipam', ['IPAM server', 'I']],
   ['device', ['Device', 'D']],
   ['dhcp', ['DHCP', '~']],
   ['reserved', ['Reserved', '×']],
@@ -125,13 +126,15 @@ export function actionsOf(row) {
  * @param {(address: string) => void} [use]
  */
 function gapCells({ address, last, count, holder }, use) {
+  const held = holder?.kind === 'ipam' && holder;
   return [
     element('span', { class: 'mono muted' }, count > 1 ? `${address} – ${last}` : address),
     aside(
       holder && [badge(wordsOf(holder)[0], holder.kind), ' '],
-      count > 1 ? sentence(amount(count, 'address', 'addresses')) : 'Nobody',
+      count > 1 || held ? sentence(amount(count, 'address', 'addresses')) : 'Nobody',
+      held && held.name && `: ${held.name}`,
     ),
-    aside(UNUSED),
+    aside(held ? sentence(held.evidence) : UNUSED),
     null,
     use && !holder && button('Use', () => use(address), 'small', `Use ${address}`),
   ];
@@ -169,7 +172,7 @@ export function addressTable(rows, mayChange, use) {
 
 /** @param {Row} row */
 const statesOf = (row) => [
-  row.last || !usesOf(row).length ? 'unused' : 'used',
+  (row.last && row.holder?.kind !== 'ipam') || !usesOf(row).length ? 'unused' : 'used',
   ...(row.is_conflict ? ['conflict'] : []),
 ];
 

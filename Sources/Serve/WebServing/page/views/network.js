@@ -105,7 +105,7 @@ export async function networkView(place) {
   const use = (address = '') => askToUseAddress(network, address);
   /** @type {(address: string, row: Row) => unknown} */
   const choose = (address, row) => {
-    const isPlain = mayChange && !row.is_conflict;
+    const isPlain = mayChange && !row.is_conflict && row.holder?.kind !== 'ipam';
     if (isPlain && row.last && row.holder?.kind !== 'reserved') return use(address);
     if (isPlain && row.last && network.reserved) return askToEditNetwork(network);
     const vmid = !row.is_conflict && row.holder?.vmid;
