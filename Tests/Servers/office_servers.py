@@ -1,6 +1,8 @@
 """The servers of an office that `pipamctl provider` connects: all real, beside the lab's hosts."""
 
 import asyncio
+import http.client
+import http.server
 import json
 import ssl
 import subprocess
@@ -46,10 +48,13 @@ include "{directory}/reader.key";
 zone "{zone}" {{
     type primary;
     file "zone";
-    update-policy {{ grant writer subdomain {guests} A AAAA CNAME TXT;
+    update-policy {{ grant writer subdomain {names} A AAAA CNAME TXT;
         grant successor subdomain {guests} A AAAA CNAME TXT; }};
     allow-transfer {{ key writer; key successor; key reader; }};
 }};
+"""
+BIND_ZONE = """
+zone "{zone}" {{ type primary; file "{zone}"; allow-transfer {{ key writer; }}; {policy} }};
 """
 ZONE = "@ 60 SOA ns admin 1 3600 600 86400 60\n@ 60 NS ns\nns 60 A 10.0.9.53\nmail 60 A 10.0.9.25\n"
 
@@ -135,25 +140,68 @@ def start_unbound(lab):
 
 
 class BIND:
-    """Has the company's zone. Each key but `reader` may update the guests' names."""
+    """Has the company's zone. Each key but `reader` may update the guests' names, and `writer`
+    all of `names`. That key may also update `zones`, and read `read_only`."""
 
     ADDRESS = f"{HUB}:5302"
     dns = NameServer(HUB, 5302)
 
-    def __init__(self, lab):
+    def __init__(self, lab, names=GUESTS, zones=(), read_only=()):
         directory = lab.directory / "bind"
         self.keys = {name: self.new_key(name) for name in ("writer", "successor", "reader")}
         for name, text in self.keys.items():
             write(directory / f"{name}.key", text)
         write(directory / "zone", ZONE)
-        settings = BIND_SETTINGS.format(hub=HUB, directory=directory, zone=COMPANY, guests=GUESTS)
+        settings = BIND_SETTINGS.format(
+            hub=HUB, directory=directory, zone=COMPANY, guests=GUESTS, names=names
+        )
+        for zone in (*zones, *read_only):
+            write(directory / zone, ZONE)
+            policy = "allow-update { key writer; };" if zone in zones else ""
+            settings += BIND_ZONE.format(zone=zone, policy=policy)
         write(directory / "conf", settings)
-        start(directory, "named", "-g", "-n", "1", "-c", directory / "conf")
+        self.process = start(directory, "named", "-g", "-n", "1", "-c", directory / "conf")
         wait("BIND answers", lambda: self.dns.resolve(f"mail.{COMPANY}"))
 
     @staticmethod
     def new_key(name):
         return subprocess.check_output(["tsig-keygen", "-a", "hmac-sha512", name], text=True)
+
+
+class Front:
+    """A proxy with PowerDNS under the path /dns. `answer` may give a request another answer: it is
+    called with method and path, and returns status, headers and body, or nothing."""
+
+    def __init__(self):
+        self.answer = lambda method, path: None
+        front = self
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def relay(self):
+                body = self.rfile.read(int(self.headers.get("Content-Length", 0))) or None
+                path = self.path.removeprefix("/dns")
+                status, headers, octets = front.answer(self.command, path) or self.ask(path, body)
+                self.send_response(status)
+                for name, value in (headers | {"Content-Length": len(octets)}).items():
+                    self.send_header(name, value)
+                self.end_headers()
+                self.wfile.write(octets)
+
+            def ask(self, path, body):
+                connection = http.client.HTTPConnection(HUB, 8081, timeout=30)
+                key = {"X-API-Key": self.headers["X-API-Key"]}
+                connection.request(self.command, path, body, key)
+                answer = connection.getresponse()
+                return answer.status, {}, answer.read()
+
+            def log_message(self, *_):
+                pass
+
+        for method in ("GET", "PUT", "PATCH", "POST"):
+            setattr(Handler, f"do_{method}", Handler.relay)
+        server = http.server.ThreadingHTTPServer((HUB, 0), Handler)
+        self.url = f"http://{HUB}:{server.server_port}/dns"
+        threading.Thread(target=server.serve_forever, daemon=True).start()
 
 
 class TLSProxy:

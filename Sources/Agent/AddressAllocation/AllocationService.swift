@@ -28,6 +28,7 @@ package actor AllocationService: Service {
     private static let restoringRetrySeconds: UInt64 = 60
     /// From the second failure on, the pause is at least this multiple of the attempt's duration.
     private static let restoringThrift: UInt64 = 5
+    private static let leftRowLimit = 1_000
 
     private let stateStore: StateStore
     private let servers: AddressServers
@@ -42,6 +43,8 @@ package actor AllocationService: Service {
     private var urgent: Set<String> = []
     /// The allocations whose rows are removed, and which the state still has.
     private var emptied: Set<UInt64> = []
+    /// See `ClaimedRows.leftRows`; by the server's name, the latest last.
+    private var leftRows: [String: [UnmarkedRow]] = [:]
 
     /// Creates the service. `changed` signals that claims may have ended.
     ///
@@ -202,6 +205,19 @@ extension AllocationService {
         emptied.subtract(needless)
     }
 
+    /// Notes how an edited row was left, so that `undo` can tell it from one with a new holder.
+    private func remember(_ kept: KeptAddress, of row: Allocation, at server: any AddressServer)
+        async
+    {
+        let claim = await stateStore.read { $0.claimed(by: [row]) }
+        // Without this, the row is known by its description alone.
+        guard let claim = claim.first, let rows = try? await server.unmarkedRows(at: claim) else {
+            return
+        }
+        let others = (leftRows[server.name] ?? []).filter { $0.place.address != kept.address }
+        leftRows[server.name] = Array((others + rows).suffix(Self.leftRowLimit))
+    }
+
     /// Removes rows, and notes those that the server refuses. Returns whether any went, or was
     /// refused for the first time. Throws if the server fails as a whole.
     private func remove(
@@ -222,6 +238,7 @@ extension AllocationService {
             do throws(ProviderError) {
                 for kept in try await server.remove(row.number) {
                     logger.notice("\(row.warning(of: kept))")
+                    await remember(kept, of: row, at: server)
                 }
                 gone.append(row)
                 backlogs[name]?.recordRemoval(of: row.number)
@@ -322,7 +339,8 @@ extension AllocationService {
     /// Returns what failed; `nil` if this node had to stop.
     private func restoreDeleted(at entry: AddressServers.Entry) async -> [Problem]? {
         guard await mayWrite() else { return nil }
-        let rows = ClaimedRows(at: entry, stateStore: stateStore, clock: clock)
+        var rows = ClaimedRows(at: entry, stateStore: stateStore, clock: clock)
+        rows.leftRows = leftRows[entry.name] ?? []
         var refused: [RefusedRow] = []
         var outage: Problem?
         var hasConflicts = false

@@ -48,6 +48,8 @@ package struct ClaimedRows: Sendable {
     private let entry: AddressServers.Entry
     private let stateStore: StateStore
     private let clock: @Sendable () -> UInt64
+    /// Edited rows as they were when their allocations ended.
+    var leftRows: [UnmarkedRow] = []
 
     package init(
         at entry: AddressServers.Entry, stateStore: StateStore,
@@ -78,7 +80,7 @@ package struct ClaimedRows: Sendable {
             if let other = rows.compactMap(\.otherHolder).first {
                 if let former = wanted.former, rows.compactMap(\.otherHolder).count == 1 {
                     wanted.left = try await entry.server.unmarkedRows(at: claim)
-                        .first(where: former.matches)
+                        .first { former.matches($0, left: leftRows) }
                 }
                 if wanted.left != nil {
                     review.missing.append(wanted)

@@ -38,14 +38,16 @@ struct FormerRow: Sendable {
         return latest.map { prefix + $0.1 } ?? ""
     }
 
-    /// Whether a row is the entry's. One that somebody has described anew and given a device may
-    /// have a second holder, so it is not.
-    func matches(_ row: UnmarkedRow) -> Bool {
-        let isDescribed = Self.key(in: row).map { key in
-            entries.contains { key.mayBe(of: $0) && ($0.name != nil) == "\(key)".contains("(") }
-        }
-        guard row.place.object != object else { return isDescribed != nil || !row.namesDevice }
-        return isDescribed ?? false
+    /// Whether a row is the entry's. One that has got a device or another description may have a
+    /// second holder, unless it had that already when the entry left it.
+    ///
+    /// - Parameter left: rows as they were then, as far as this host remembers.
+    func matches(_ row: UnmarkedRow, left: [UnmarkedRow]) -> Bool {
+        let isSame = row.place.object == object
+        if isSame, left.contains(row) { return true }
+        guard !row.namesDevice, let key = Self.key(in: row) else { return false }
+        return isSame
+            || entries.contains { key.mayBe(of: $0) && ($0.name != nil) == "\(key)".contains("(") }
     }
 
     /// The key of an entry with which a row's description begins.

@@ -48,7 +48,9 @@ extension ProviderStatus {
 
     /// A single problem that covers all conflicts, since a zone made by hand can have hundreds.
     private var conflictProblem: Problem? {
-        let conflicts = entries(.conflict)
+        let all = entries(.conflict)
+        // A PTR record may only wait for its name.
+        let conflicts = all.filter { $0.type != "PTR" } + all.filter { $0.type == "PTR" }
         guard let first = conflicts.first else { return nil }
         // At an IPAM server, the reason has the whole command.
         let zone = first.open.isAdoptable && openObjects.isEmpty ? first.open.zone : nil

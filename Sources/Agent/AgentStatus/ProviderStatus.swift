@@ -67,6 +67,8 @@ package struct ProviderStatus: Sendable {
     package private(set) var hasUnlistedZones = false
     /// The zones, by the provider's names for them.
     package private(set) var zones: [String: Zone] = [:]
+    /// The zones that still have records of ours from an earlier domain or network.
+    package private(set) var leftZones: Set<String> = []
     /// Record sets that differ from the plan, and that only a person can correct.
     package private(set) var open: [RecordSetKey: OpenEntry] = [:]
     /// Objects at an IPAM server that differ from the plan, and that only a person can correct.
@@ -117,6 +119,7 @@ package struct ProviderStatus: Sendable {
             openObjects = [:]
             besideForeign = [:]
             hasUnlistedZones = report.proposedZones != nil
+            leftZones = report.leftZones
         }
         forget(report)
         for zone in report.zones { record(zone, of: request) }
@@ -160,6 +163,8 @@ package struct ProviderStatus: Sendable {
             report.zone)
         guard let plan = report.plan else { return }
         let steps = plan.groups.flatMap(\.steps)
+        if request.depth == .everything { leftZones.remove(report.zone) }
+        if !report.left.isSubset(of: report.done) { leftZones.insert(report.zone) }
         for key in report.besideForeign { besideForeign[key] = report.zone }
         // Record sets that exist only at the provider are not in `checked`.
         for step in steps { open[step.key] = nil }

@@ -89,6 +89,8 @@ package struct PublishingReport: Sendable {
         package var growth = 0
         /// Record sets that differ although none was pending: somebody else changed them.
         package var drifted: Set<RecordSetKey> = []
+        /// Record sets of ours that are left from an earlier domain or network.
+        package var left: Set<RecordSetKey> = []
         /// Pending record sets that were not compared, since the zone waits for its first approval.
         package var unread: Set<RecordSetKey> = []
         /// Our address records that stand beside somebody else's, which lead elsewhere.
@@ -115,6 +117,8 @@ package struct PublishingReport: Sendable {
     package var withoutZone: [RecordSetKey: String] = [:]
     /// Record sets for which it has no zone, and needs none.
     package var leftOut: Set<RecordSetKey> = []
+    /// Zones that the provider no longer gets, and that may still have records of ours.
+    package var leftZones: Set<String> = []
     /// See `Survey.proposedZones`.
     package var proposedZones: [String]?
     /// All record sets that were compared.

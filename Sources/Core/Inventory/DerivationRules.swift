@@ -105,6 +105,10 @@ package struct DerivationRules: Hashable, Sendable {
     /// answers for them, or for a reserved name.
     package var guardsDiscoveryNames: Bool { level >= Level.v090 }
 
+    /// When a zone ends whose DNAME record redirected a former domain, its names are removed at
+    /// providers.
+    package var endsFormerNames: Bool { level >= Level.v090 }
+
     /// The brake counts guests and not record sets, and lets renamed and destroyed guests pass.
     package var brakesGuests: Bool { level >= Level.v030 }
 

@@ -14,6 +14,9 @@ package protocol Provider: Sendable {
     /// Finds the zones of the server, and the zone that each entry belongs to. Reads only.
     func survey(_ keys: some Sequence<Key> & Sendable) async throws(ProviderError) -> Survey<Key>
 
+    /// Asks the server now, whatever is remembered of it. Throws if it fails. Reads only.
+    func probe() async throws(ProviderError)
+
     /// The entries as the server would store them, if it does not store them as given. The result
     /// is compared and written. Called before `read`, which reports the entries that cannot exist.
     func adjusted(
@@ -47,6 +50,9 @@ package protocol Provider: Sendable {
 }
 
 extension Provider {
+    /// Makes a survey, since that of most providers always asks the server.
+    package func probe() async throws(ProviderError) { _ = try await survey([Key]()) }
+
     /// Returns the entries as given, since most servers store them so.
     package func adjusted(
         _ wanted: [Key: Content], in zone: String
@@ -106,6 +112,11 @@ package struct Reading<Key: EntryKey, Content: Hashable & Sendable>: Sendable {
         self.objection = objection
     }
 
+    /// The reading without these entries, so that a plan leaves them alone.
+    package func without(_ keys: Set<Key>) -> Self {
+        Self(entries.filter { !keys.contains($0.key) }, objection: objection)
+    }
+
     /// The keys that the zone cannot have, each with the reason, as input for `Planner`. Only for
     /// keys at the places that were read.
     package func impossible(among keys: some Sequence<Key>) -> [Key: String] {
@@ -162,6 +173,8 @@ package struct ProviderError: Error, Hashable, Sendable, CustomStringConvertible
     package var cause: String?
     /// What a person can do; empty when nothing needs to be done.
     package let remedies: [Remedy]
+    /// The server has said that it lacks the zone, so nothing of ours is in it.
+    package var isZoneMissing = false
 
     package init(_ kind: Kind, reason: String, remedies: [Remedy]) {
         self.kind = kind

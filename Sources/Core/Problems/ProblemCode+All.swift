@@ -34,7 +34,7 @@ extension ProblemCode {
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
         guestAliasTaken, guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts,
         caEnding, recordsLeftBehind, restartNeeded, dnstapUnread, pageNarrowed, apiCaution,
-        providerUnused, providerLacksPermission, providerNameShared,
+        providerUnused, providerLacksPermission, providerNameShared, providerDomainUnlisted,
         entryMoved, entrySplit, recordOutsideZones, recordTargetMissing, recordMalformed,
         addressTagRemoved, addressTagsFailing,
     ]
@@ -329,8 +329,8 @@ extension ProblemCode {
         remedies: "if the sender is yours, give it the settings from `pipamctl key set NAME`")
     package static let updateCovered = Self(
         "update_covered", .notice, .zones, title: "Update not published",
-        "A key wrote an address for a name, but your record there has another.",
-        remedies: "remove one of the two with `pipamctl record remove`")
+        "A key wrote an address for a name, but your record or a guest has another there.",
+        remedies: "remove one of the two with `pipamctl record remove`, or rename the guest")
     package static let controlSocketDown = Self(
         "control_socket_down", .error, .controlSocket, title: "Control socket down",
         "The control socket cannot be opened.",
@@ -372,9 +372,8 @@ extension ProblemCode {
         remedies: Remedy("see `pipamctl plan show`", "`pipam reconcile` corrects it"))
     package static let providerZoneLeft = Self(
         "provider_zone_left", .error, .provider, title: "Records left in a former zone",
-        "A zone that a provider no longer gets still has pipam's records.",
-        remedies: "add it again to the list of zones that it was taken out of",
-        .cleanFormerZone(at: "NAME"))
+        "A provider still has pipam's records of a domain or network that it no longer gets.",
+        remedies: .cleanFormerZone("ZONE", at: "NAME"), .listFormerZone)
     package static let providerAbandoned = Self(
         "provider_abandoned", .error, .provider, title: "Records left at a provider",
         "A provider that is no longer configured still has pipam's records.",

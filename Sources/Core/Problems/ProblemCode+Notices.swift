@@ -171,6 +171,11 @@ extension ProblemCode {
         "provider_name_shared", .notice, .provider, title: "Name may lead to two machines",
         "A guest's address record stands beside somebody else's, which has another address.",
         remedies: "rename the guest, or delete the other record at the provider")
+    package static let providerDomainUnlisted = Self(
+        "provider_domain_unlisted", .notice, .provider, title: "Provider does not get a domain",
+        "A provider's list of zones leaves out a domain that guests have names in.",
+        remedies: .listDomain("DOMAIN", at: "powerdns"),
+        "otherwise mute this")
 }
 
 // MARK: - Entries and own records

@@ -160,9 +160,11 @@ extension ReverseZone {
         self.init(apex: apex, network: network)
     }
 
-    /// A classless zone with a given name; `nil` unless the network is a part of that name's /24.
+    /// A classless zone with a given name; `nil` unless the network is a part of that name's /24,
+    /// and of the addresses that its label may name.
     package init?(classless apex: DomainName, of network: CIDR) {
-        guard network.prefixLength > 24, ClasslessName(apex)?.block.contains(network) == true
+        guard network.prefixLength > 24, let name = ClasslessName(apex),
+            name.owner(of: network.network) != nil, name.network?.contains(network) ?? true
         else { return nil }
         self.init(apex: apex, network: network)
     }

@@ -1,4 +1,5 @@
 import CCurl
+import Glibc
 
 /// A server's answer, whatever its status.
 package struct HTTPResponse: Sendable {
@@ -31,8 +32,18 @@ package struct HTTPResponse: Sendable {
 
     /// The time of the answer by the server's clock, in seconds since 1970 (RFC 9110 section
     /// 6.6.1); `nil` if the answer has no valid Date header.
-    package var dateSeconds: Int? {
-        guard let text = header("Date"), text.utf8.count <= 64 else { return nil }
+    package var dateSeconds: Int? { seconds(in: "Date") }
+
+    /// How long the server wants no further request (RFC 9110 section 10.2.3); `nil` if it does not
+    /// say. A date counts from the server's own time.
+    package var retryDelay: Duration? {
+        if let delay = header("Retry-After").flatMap({ Int32($0) }) { return .seconds(delay) }
+        return seconds(in: "Retry-After").map { .seconds($0 - (dateSeconds ?? time(nil))) }
+    }
+
+    /// The date in a header, in seconds since 1970.
+    private func seconds(in name: String) -> Int? {
+        guard let text = header(name), text.utf8.count <= 64 else { return nil }
         let seconds = curl_getdate(text, nil)
         return seconds < 0 ? nil : seconds
     }

@@ -55,7 +55,8 @@ struct Clean: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Remove all of pipam's records from other servers, and pause writing to them.",
         discussion: """
-            Uses the agent if one runs. Records without pipam's mark, and records that somebody \
+            On a terminal it first lists what goes, and asks. It uses the agent if one runs. \
+            Records without pipam's mark, and records that somebody \
             changed by hand, stay. At IPAM servers, objects that people created or edited stay, \
             and only lose the mark. pipamctl publish resume writes everything again. \(statuses)
             """)
@@ -78,7 +79,7 @@ struct Clean: AsyncParsableCommand {
     @Flag(help: "List what would be released at IPAM servers, ask, and delete it too.")
     var purge = false
 
-    @Flag(help: "With --purge: do not ask.")
+    @Flag(help: "Do not ask, even on a terminal or with --purge.")
     var yes = false
 
     @Flag(help: "Print JSON.")
@@ -86,7 +87,7 @@ struct Clean: AsyncParsableCommand {
 
     func run() async throws {
         try await failing(asJSON: json) {
-            if purge, !dryRun { try await confirmPurge() }
+            if !dryRun, !forget, purge || !yes && Terminal.isThere { try await confirm() }
             let answer = try await clean(dryRun: dryRun, purge: purge)
             try show(
                 answer, asJSON: json, text: answer.text, needsAttention: answer.needsAttention)
@@ -101,14 +102,17 @@ struct Clean: AsyncParsableCommand {
             warn: StandardStreams.complain(_:))
     }
 
-    /// Lists what only --purge deletes. Throws unless a person agrees.
-    private func confirmPurge() async throws {
+    /// Lists what goes, and throws unless a person agrees. Without a terminal, only what --purge
+    /// adds needs that.
+    private func confirm() async throws {
         let planned = try await clean(dryRun: true, purge: false)
-        guard let lines = planned.purgeLines else { return }
+        let usual = !yes && Terminal.isThere ? planned.removalLines : nil
+        let lines = (usual ?? []) + (purge ? planned.purgeLines ?? [] : [])
         lines.forEach(StandardStreams.complain(_:))
-        guard !yes, !Terminal.agrees(to: "Delete these too?") else { return }
+        guard !lines.isEmpty, !yes, !Terminal.agrees(to: "Delete these?") else { return }
         throw ControlError.conflict(
-            "nothing was deleted", remedy: "add --yes to delete them, or leave --purge out")
+            "nothing was deleted",
+            remedy: "add --yes to delete them" + (purge ? ", or leave --purge out" : ""))
     }
 }
 

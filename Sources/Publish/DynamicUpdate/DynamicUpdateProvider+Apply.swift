@@ -22,7 +22,7 @@ extension DynamicUpdateProvider {
             copy = try await refreshedCopy(of: zone, by: end)
         }
         let begin = queue(for: chunk, copy)
-        let failures = Failures(settings)
+        let failures = failures
         // A failure is returned, not thrown, so that the results before it are kept.
         let (queue, failure) = try await client.connected(until: end) {
             conversation throws(ProviderError) -> (UpdateQueue, ProviderError?) in
@@ -61,7 +61,7 @@ extension DynamicUpdateProvider {
         }
         let accepted: [UpdateResult?] = [.noError, .nameInUse]
         guard accepted.contains(UpdateResult(rawValue: UInt8(clamping: code))) else {
-            throw Failures(settings).refused(code, to: .update(apex))
+            throw failures.refused(code, to: .update(apex))
         }
     }
 

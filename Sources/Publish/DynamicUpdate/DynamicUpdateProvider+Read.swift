@@ -45,8 +45,17 @@ extension DynamicUpdateProvider {
         } catch {
             // Without a copy, the next read fetches the whole zone instead of the same changes.
             if isWhole || !error.isTransient { copies[zone] = nil }
-            throw error
+            var failure = error
+            if error.isZoneMissing { failure.isZoneMissing = await lacks(apex) }
+            throw failure
         }
+    }
+
+    /// Whether a query confirms that the server lacks a zone: Knot also answers a transfer with
+    /// NOTAUTH if it only lacks a permission.
+    private func lacks(_ apex: DomainName) async -> Bool {
+        // Without an answer, the refusal of the transfer is reported.
+        (try? await find([], anew: [apex]))?.isEmpty == true && finder.zone(around: apex) != apex
     }
 
     /// Updates the copy by IXFR (RFC 1995); `nil` if the whole zone has to be fetched.

@@ -20,7 +20,8 @@ extension DynamicUpdateProvider {
         // Old answers are renewed, since a zone that was created meanwhile hides names of others.
         let outdated = finder.outdated(Self.maximumQuestions, now: .now)
         let asked = Set(probes).union(listed)
-        let failed = try await find(asked.union(outdated), anew: finder.unwatched(now: .now))
+        let anew = finder.unwatched(now: .now).union(mustAsk ? listed.union(ZoneFinder.tells) : [])
+        let failed = try await find(asked.union(outdated).union(ZoneFinder.tells), anew: anew)
             .filter { asked.contains($0.key) }
         let answered = asked.filter { failed[$0] == nil }
         let found = Set(answered.compactMap { finder.zone(around: $0) })
@@ -31,6 +32,7 @@ extension DynamicUpdateProvider {
         {
             throw first.value
         }
+        mustAsk = false
         var placeable: [RecordSetKey] = []
         for (key, probe) in zip(keys, probes) where !doubts.concern(key.owner, probe: probe) {
             placeable.append(key)
@@ -66,6 +68,11 @@ extension DynamicUpdateProvider {
         var survey = Survey<RecordSetKey>()
         survey.server = settings.place
         let placed = placement.place(keys, in: &survey).used
+        for key in survey.withoutZone.keys {
+            if let reason = failures.pipamLacksZone(for: key.owner) {
+                survey.withoutZone[key] = reason
+            }
+        }
         let used = placed.union(listed.filter { finder.zone(around: $0) == $0 })
         let unsigned = ProviderError(
             "updates of \(settings.place) are not signed", remedy: "set dns.rfc2136.key")
@@ -132,6 +139,7 @@ extension DynamicUpdateProvider {
                 let isVerified = sent[message.header.id]?.isVerified ?? false
                 sent[message.header.id] = nil
                 let question = waiting[Int(message.header.id &- first)]
+                if ZoneFinder.isFromPipam(message) { finder.isPipam = true }
                 switch ZoneFinder.finding(message, for: question.asked) {
                 case .zone(let zone):
                     finder.recordZone(question.name, zone: zone, now: .now)

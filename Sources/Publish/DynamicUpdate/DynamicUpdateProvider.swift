@@ -33,7 +33,8 @@ package actor DynamicUpdateProvider: Provider {
     package var addedZones: Set<DomainName> = []
     /// What a proposed list of zones must not change.
     package var listBounds = ZoneList.Bounds()
-    let client: DNSClient
+    /// Whether the next survey has to ask the server, even if it remembers all answers.
+    var mustAsk = false
     /// Lets only one read or write run at a time, since actors are reentrant.
     let turn = Turnstile()
     /// The local copies of the zones, keyed by the zone names of the survey.
@@ -49,7 +50,15 @@ package actor DynamicUpdateProvider: Provider {
     /// Creates the provider without contacting the server.
     package init(_ settings: DynamicUpdateSettings) {
         self.settings = settings
-        client = DNSClient(settings)
+    }
+
+    var failures: Failures { Failures(settings, isPipam: finder.isPipam) }
+    var client: DNSClient { DNSClient(settings, failures: failures) }
+
+    /// Asks for the zones of the settings.
+    package func probe() async throws(ProviderError) {
+        mustAsk = true
+        _ = try await survey([])
     }
 
     /// Estimates a step's size in an UPDATE. The mark is larger than the record, and both appear

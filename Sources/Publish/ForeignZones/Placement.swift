@@ -108,7 +108,9 @@ package struct Placement: Sendable {
     /// Why a listed zone cannot be written; `nil` if it is there or can be created.
     package func obstacle(to zone: DomainName) -> ProviderError? {
         guard !present.contains(zone), !creatable.contains(zone) else { return nil }
-        return missing(zone)
+        var error = missing(zone)
+        error.isZoneMissing = true
+        return error
     }
 
     /// The server's zone that holds the names of a listed one; that zone itself if there is none,
@@ -158,6 +160,13 @@ package struct Placement: Sendable {
             return ProviderError(
                 "\(server) has no zone \(zone), only the parent zone \(home(of: zone))",
                 remedy: "\(listing()), or create \(zone) there")
+        }
+        if let parent = Self.longest(in: present, holding: zone), parent != .root {
+            return ProviderError(
+                "\(server) has no zone \(zone), only the parent zone \(parent), which also holds a "
+                    + "domain that the list of zones leaves out",
+                remedy: "create \(zone) there, or to write that domain too, "
+                    + list.remedy(adding: parent))
         }
         if let below = present.filter({ $0.isAtOrBelow(zone) }).min() {
             return ProviderError(

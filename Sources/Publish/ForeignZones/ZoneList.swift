@@ -53,7 +53,12 @@ package struct ZoneList: Sendable {
         "set dns.\(provider).zones = [\(zones.map { "\"\($0)\"" }.joined(separator: ", "))]"
     }
 
-    /// The same for a list that `pipamctl provider add` proposes too.
+    /// The remedy that adds a zone to the provider's list.
+    func remedy(adding zone: DomainName) -> String {
+        "run pipamctl provider add \(provider) --add-zone \(zone.undotted)"
+    }
+
+    /// The remedy for a list that `pipamctl provider add` proposes too.
     func remedy(proposing zones: [String]) -> String {
         "run pipamctl provider add \(provider), or \(remedy(listing: zones))"
     }

@@ -41,6 +41,23 @@ extension PowerDNSProvider {
         return queue.outcome
     }
 
+    /// Throws unless the server lets pipam change a zone. Nothing changes: the PATCH removes a set
+    /// that is not there, and then has a kind of change for which PowerDNS refuses all of it.
+    package func checkWriting(in zone: String) async throws(ProviderError) {
+        // A zone that is yet to be created cannot be tried.
+        guard let path = zones[zone]?.path else { return }
+        let name = "pipam-trial-\(UInt32.random(in: .min ... .max)).\(zone)"
+        let sets = ["DELETE", "TRIAL"].map { change in
+            JSONValue.object([
+                "name": .string(name), "type": .string("A"), "changetype": .string(change),
+            ])
+        }
+        let response = try await client.demand(
+            .patch, path, body: JSONValue.object(["rrsets": .array(sets)]).octets,
+            deadline: settings.readDeadline, tolerating: [400, 422])
+        try PatchQueue.checkBackend(of: zone, response)
+    }
+
     /// How a write ended. `withoutComments`: the backend cannot store comments, so marks need TXT
     /// records.
     private enum WriteResult { case finished, withoutComments }
@@ -73,24 +90,21 @@ extension PowerDNSProvider {
                     .transient, reason: "PATCH \(zone): no time left within the write deadline")
             }
             let body = patch.body(behind: serial?.element ?? [])
+            let response: HTTPResponse
             do {
-                let response = try await client.send(
+                response = try await client.send(
                     .patch, state.path ?? "", body: body, deadline: left)
-                let key = settings.apiKey.origin
-                guard try queue.handle(response, to: patch, of: zone, key: key) else {
-                    return .withoutComments
-                }
-                if response.isSuccess { recordSerial(of: zone, response, raised: serial) }
-            } catch let error as HTTPError {
+            } catch {
                 // The zone may have changed before the answer was lost.
                 zones[zone]?.needsRectifying = true
-                // A server that finds a body too long may hang up instead of answering.
-                guard case .broken = error, body.count >= Self.longBodyOctets,
-                    queue.shorten(patch)
-                else { throw ProviderError(error) }
-            } catch let error as ProviderError {
-                throw error
-            } catch { preconditionFailure("no other error is thrown: \(error)") }
+                guard error.isBrokenOff, body.count >= Self.longBodyOctets, queue.shorten(patch)
+                else { throw error.error }
+                continue
+            }
+            guard try queue.handle(response, to: patch, of: zone, key: settings.apiKey) else {
+                return .withoutComments
+            }
+            if response.isSuccess { recordSerial(of: zone, response, raised: serial) }
         }
         return .finished
     }

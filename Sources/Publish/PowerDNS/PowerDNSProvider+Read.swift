@@ -102,7 +102,7 @@ extension PowerDNSProvider {
     ) async throws(ProviderError) -> [FoundSet]? {
         let state = try state(of: zone)
         guard names.count <= Self.maximumSearches, state.setCount > Self.quickSets,
-            state.searches != false, let place = state.zone
+            state.searches != false, server?.isHidden != true, let place = state.zone
         else { return nil }
         // A backend without a search returns nothing and no error, so it first has to find the
         // zone's SOA record.

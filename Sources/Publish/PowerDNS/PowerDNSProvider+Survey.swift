@@ -12,13 +12,22 @@ extension PowerDNSProvider {
         _ keys: some Sequence<RecordSetKey> & Sendable
     ) async throws(ProviderError) -> Survey<RecordSetKey> {
         var survey = Survey<RecordSetKey>()
-        survey.server = try await traits().name
-        let document = try await client.get("/zones?dnssec=false", deadline: settings.readDeadline)
+        let traits = try await traits()
+        survey.server = traits.name
+        let document: JSONValue
+        do {
+            document = try await client.get("/zones?dnssec=false", deadline: settings.readDeadline)
+        } catch {
+            // The key may be one that the server gets later.
+            if traits.isHidden { server = nil }
+            throw error
+        }
         let list = try ServerZone.list(document)
         let present = Dictionary(list.map { ($0.name, $0) }, uniquingKeysWith: { $1 })
         let listed = addedZones.union(settings.zones)
         var placement = Placement(
-            server: "PowerDNS", present: Set(present.keys),
+            server: traits.isHidden ? "PowerDNS, as far as the key may see," : "PowerDNS",
+            present: Set(present.keys),
             list: ZoneList(of: name, forward: listed, bounds: listBounds),
             creation: settings.createsZones ? .allowed : .forbidden)
         let (placed, created) = placement.place(keys, in: &survey)
@@ -42,7 +51,16 @@ extension PowerDNSProvider {
 
     private func traits() async throws(ProviderError) -> ServerTraits {
         if let server, !server.isOld(now: .now) { return server }
-        let document = try await client.get("", deadline: settings.readDeadline)
+        // A key for single zones may not read this. A wrong one fails at the list of zones.
+        let response = try await client.demand(
+            .get, "", deadline: settings.readDeadline, tolerating: [401, 403])
+        guard response.isSuccess else {
+            let traits = ServerTraits(version: nil, now: .now)
+            server = traits
+            return traits
+        }
+        let document = try PowerDNSClient.document(
+            response.body, call: "GET \(client.shown(""))")
         guard let version = document["version"]?.text else {
             throw ProviderError(malformed: "GET /servers/\(settings.server)", at: ".version")
         }

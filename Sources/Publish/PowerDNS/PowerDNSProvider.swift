@@ -63,9 +63,13 @@ package actor PowerDNSProvider: Provider {
     /// What is known of a zone. Throws if no survey found it.
     func state(of zone: String) throws(ProviderError) -> ZoneState {
         guard let state = zones[zone] else {
-            throw ProviderError(
+            let isHidden = server?.isHidden ?? false
+            var error = ProviderError(
                 "PowerDNS had no zone \(zone) at the last check",
-                remedy: "create it there, or leave it out of dns.powerdns.zones")
+                remedy: (isHidden ? "let the key see it" : "create it there")
+                    + ", or leave it out of dns.powerdns.zones")
+            error.isZoneMissing = !isHidden
+            throw error
         }
         return state
     }

@@ -1,56 +1,47 @@
 package import HTTPClient
 package import Planning
 
-/// The server of a provider: opens connections to it, and turns failures into `ProviderError`s.
+/// The server of a provider: turns its failures into `ProviderError`s.
 package struct ProviderServer: Sendable {
     /// The name in messages, such as "NetBox".
     let product: String
-    private let section: String
+    let section: String
+    /// What else to check if it hangs up on a request.
+    private let hangUpAdvice: String?
 
     /// Names the server for error messages.
     ///
     /// - Parameter section: the section of the configuration that has its URL, such as
     ///   "ipam.netbox".
-    package init(_ product: String, section: String) {
+    package init(_ product: String, section: String, hangUpAdvice: String? = nil) {
         self.product = product
         self.section = section
+        self.hangUpAdvice = hangUpAdvice
     }
 
-    /// Creates an HTTP client without connecting, and returns it with the URL less its trailing
-    /// slash. Throws if the URL or TLS trust is unusable.
-    package func connect(
-        to url: String, trust: HTTPTrust, connections: Int
-    ) throws(ProviderError) -> (client: HTTPClient, base: String) {
-        guard url.hasPrefix("http://") || url.hasPrefix("https://") else {
-            throw ProviderError(
-                "\"\(url)\" is not an http:// or https:// URL", remedy: "correct \(section).url")
-        }
-        var settings = HTTPClient.Settings()
-        settings.trust = trust
-        settings.maximumConnections = connections
-        do {
-            return (try HTTPClient(settings), url.hasSuffix("/") ? String(url.dropLast()) : url)
-        } catch {
-            throw ProviderError(
-                "no connection to \(product) can be made: \(error)",
-                remedy: "correct the settings of \(section)")
-        }
-    }
-
-    /// Throws if an answer redirects, with the URL that should be configured if that is known.
+    /// The error for an answer that redirects, with the URL that should be configured if that is
+    /// known.
     ///
     /// - Parameter base: the URL of the settings, without a slash at its end.
-    /// - Parameter path: the request's path below `base`, with a slash at its start.
-    package func checkPlace(
-        of response: HTTPResponse, from base: String, path: String
-    ) throws(ProviderError) {
-        guard let redirection = Redirection(response, from: base, path: path) else { return }
+    func error(_ redirection: Redirection, from base: String) -> ProviderError {
         let target = redirection.target.isEmpty ? "another URL" : redirection.target
-        throw ProviderError(
+        return ProviderError(
             "\(base) redirects to \(target)",
             remedy: redirection.base.map { "set \(section).url to \($0)" }
                 ?? "set \(section).url to where \(product) answers, and let requests under /api/ "
                 + "pass there without another login")
+    }
+
+    /// What the operator can do about an answer with status 429 or 500 and above. A web page comes
+    /// from a proxy in front of the server.
+    package func remedy(forFailure response: HTTPResponse) -> String {
+        switch response.status {
+        case 429: "let the server in front of \(product) accept more requests from pipam"
+        case 502...503 where WebPage(response) != nil:
+            "check that \(product) runs: what answers is a proxy in front of it"
+        case 504: "let the proxy in front of \(product) wait longer for it, such as 120 seconds"
+        default: "see the server's log"
+        }
     }
 
     /// Parses a response body as JSON. `call` is method and path, for the error's text.
@@ -72,8 +63,18 @@ package struct ProviderServer: Sendable {
     }
 
     /// The error for a request that got no answer.
-    package func error(_ error: HTTPError) -> ProviderError {
+    func error(_ error: HTTPError) -> ProviderError {
         switch error {
+        // These texts are libcurl's.
+        case .broken(_, let reason, _) where reason.contains("wrong version number"):
+            ProviderError(
+                "\(product) speaks no TLS there: \(error.problem)",
+                remedy: "write http:// in \(section).url, or point it to the proxy with TLS")
+        case .broken(_, let reason, _) where reason.contains("HTTP/0.9"):
+            ProviderError(
+                "\(product) speaks no plain HTTP there: \(error.problem)",
+                remedy: "write https:// in \(section).url, if that port has TLS; else correct the "
+                    + "port")
         case .unreachable, .timedOut, .busy, .broken:
             silence(error)
         case .untrusted(_, let reason, _):
@@ -104,6 +105,12 @@ package struct ProviderServer: Sendable {
 
     /// The transient error for a server that does not answer.
     private func silence(_ error: HTTPError) -> ProviderError {
+        if case .broken = error, let hangUpAdvice {
+            return ProviderError(
+                .transient, reason: "\(product) does not answer: \(error.problem)",
+                remedy: "check that it runs, \(hangUpAdvice), and that \(section).url has the "
+                    + "right one of http:// and https://")
+        }
         var silence = ProviderError(
             .transient, reason: "\(product) does not answer: \(error)",
             remedy: "check that it runs and that \(section).url points to it")

@@ -1,19 +1,19 @@
-package import HTTPClient
+import HTTPClient
 
 /// An answer that redirects to another URL. Redirections are not followed, since a token must not
 /// go where a server points; but they often show what the URL in the settings should be.
-package struct Redirection {
+struct Redirection {
     /// The URL redirected to, without query; empty if the server does not say.
-    package let target: String
+    let target: String
     /// The base URL with which the same request is not redirected; `nil` if another page is meant,
     /// such as one to log in at.
-    package let base: String?
+    let base: String?
 
     /// Parses a redirect; `nil` if the response is not one.
     ///
     /// - Parameter base: the URL of the settings, without a slash at its end.
     /// - Parameter path: the path of the request below `base`, with a slash at its start.
-    package init?(_ response: HTTPResponse, from base: String, path: String) {
+    init?(_ response: HTTPResponse, from base: String, path: String) {
         guard (300...399).contains(response.status) else { return nil }
         let location = Self.withoutQuery(response.header("Location") ?? "")
         let origin = Self.origin(of: base)

@@ -87,6 +87,10 @@ package struct ProviderForecast: Codable, Sendable {
     package var settingsDigest = ""
     /// A list for the provider's setting `zones`, with which more names would be written.
     package var proposedZones: [String]?
+    /// The domains of guests that the provider's setting `zones` leaves out.
+    package var unlistedDomains: [String] = []
+    /// What the server refuses in reverse zones, and a list for `zones` that does without them.
+    package var readOnlyZones: ReadOnlyZones?
     /// Why none of the forward zones could be written, with the remedy; `nil` if one could.
     package var obstacle: String?
     /// Where the names would go, what would change there, and warnings; a line each.
@@ -105,6 +109,23 @@ package struct ProviderForecast: Codable, Sendable {
     package var mayMakeFields = false
 
     package init() {}
+}
+
+/// Reverse zones that a server lets pipam read, and not change.
+package struct ReadOnlyZones: Codable, Sendable {
+    package let names: [String]
+    /// The server's refusal for the first of them.
+    package let reason: String
+    package let remedy: String
+    /// A list for the provider's setting `zones` with all other zones.
+    package let others: [String]
+
+    package init(names: [String], reason: String, remedy: String, others: [String]) {
+        self.names = names
+        self.reason = reason
+        self.remedy = remedy
+        self.others = others
+    }
 }
 
 extension PlanAnswer {

@@ -47,6 +47,10 @@ extension AdoptAnswer {
 }
 
 extension EntryItem {
+    fileprivate var line: String {
+        "  \(provider) \(type) \(name) (\(data.joined(separator: ", ")))".printable
+    }
+
     fileprivate static func table(_ entries: [EntryItem]) -> String {
         var table = TextTable(
             "PROVIDER", "ZONE", "NAME", "TYPE", "DATA", minor: ["ZONE"],
@@ -96,13 +100,18 @@ extension CleanAnswer {
             + section("To do", problems.map(\.line))
     }
 
+    /// What a dry run would delete; `nil` if there is nothing.
+    package var removalLines: [String]? {
+        guard !removed.isEmpty else { return nil }
+        return ["This deletes \(Wording.count(removed.count, "entry", "entries")):"]
+            + removed.map(\.line)
+    }
+
     /// What only `--purge` deletes, for a dry run without it; `nil` if there is nothing.
     package var purgeLines: [String]? {
         released.map { released in
             ["--purge also deletes these, with all that people added to them:"]
-                + released.map {
-                    "  \($0.provider) \($0.type) \($0.name) (\($0.data.joined(separator: ", ")))"
-                }
+                + released.map(\.line)
         }
     }
 

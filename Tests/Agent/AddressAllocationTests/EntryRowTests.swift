@@ -65,13 +65,17 @@ import Threads
         try await submit(.edit(.entries(EntryEdit([try change(name, to: host)], claim: key))))
     }
 
-    /// Does a round as a new leader would. Returns the last numbers of pipam's rows then.
-    private func rows() async -> [Int] {
-        let service = AllocationService(
+    private func newLeader() -> AllocationService {
+        AllocationService(
             stateStore: alone.stateStore, servers: servers, changed: Signal(),
             logger: Logger(label: "") { _ in SwiftLogNoOpLogHandler() },
             clock: { [cluster] in cluster.seconds },
             onConflict: { [reports] name in reports.servers.withLock { $0.append(name) } })
+    }
+
+    /// Does a round, by default as a new leader. Returns the last numbers of pipam's rows then.
+    private func rows(by leader: AllocationService? = nil) async -> [Int] {
+        let service = leader ?? newLeader()
         await service.followEntries()
         while (try? await service.removeSome()) == true {}
         await service.restoreDeleted()
@@ -156,6 +160,8 @@ import Threads
     @Test(arguments: [true, false], [true, false])
     func anEditedRowIsTakenBack(isDescribedAnew: Bool, namesDevice: Bool) async throws {
         try await claim("printer", at: 5)
+        // Only the leader that saw how the row was left can tell such edits from a new holder.
+        let leader = isDescribedAnew || namesDevice ? newLeader() : nil
         for round in 1...3 {
             // The row of the first undo is a new one.
             if round == 2 {
@@ -165,12 +171,27 @@ import Threads
                 }
             }
             let removal = try await edit("printer", from: 5)
-            #expect(await rows() == [])
+            #expect(await rows(by: leader) == [])
             try await submit(.edit(.undo(order: removal)))
-            let isOthers = round > 1 && isDescribedAnew && namesDevice
-            #expect(await rows() == (isOthers ? [] : [5]))
-            #expect(reports.servers.withLock { $0.isEmpty } != isOthers)
+            #expect(await rows(by: leader) == [5])
+            #expect(reports.servers.withLock { $0.isEmpty })
         }
+    }
+
+    @Test(arguments: [true, false])
+    func aRowThatHasGotANewHolderIsNotTakenBack(namesDevice: Bool) async throws {
+        try await claim("printer", at: 5)
+        await server.edit { _ in }
+        let removal = try await edit("printer", from: 5)
+        let leader = newLeader()
+        #expect(await rows(by: leader) == [])
+        await server.edit { row in
+            row.holder = namesDevice ? row.holder : nil
+            row.namesDevice = namesDevice
+        }
+        try await submit(.edit(.undo(order: removal)))
+        #expect(await rows(by: leader) == [])
+        #expect(reports.servers.withLock { !$0.isEmpty })
     }
 
     @Test(arguments: ["printer", "plotter", "tv"])

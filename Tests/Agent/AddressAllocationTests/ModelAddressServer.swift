@@ -99,10 +99,9 @@ actor ModelAddressServer: AddressServer {
         removals.append(number)
         if let failure = failure ?? refusals[number] { throw failure }
         entries.removeAll { $0.number == number && !$0.isEdited }
-        for place in entries.indices where entries[place].number == number {
-            entries[place].number = nil
-        }
-        return []
+        let kept = entries.indices.filter { entries[$0].number == number }
+        for place in kept { entries[place].number = nil }
+        return kept.map { KeptAddress(entries[$0].address, since: "somebody edited it") }
     }
 
     func unmarkedRows(at claim: ClaimedAddress) -> [UnmarkedRow] {

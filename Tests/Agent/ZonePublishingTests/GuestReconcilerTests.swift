@@ -133,16 +133,15 @@ import ZonePublishing
         #expect(await bench.isInStep())
     }
 
-    /// Entries that somebody removed are reported, and changes of our own are written.
-    @Test func aComparisonDistinguishesTheTwo() async throws {
+    @Test func whatSomebodyRemovedIsWrittenAgain() async throws {
         let bench = try await Bench()
         _ = await bench.perform(.write)
         let id = try #require(await bench.server.vms.keys.min())
         await bench.server.remove(id)
         let report = await bench.perform(.show)
-        #expect(report.zones.first?.objects?.drifted.map(\.name) == ["\(id)"])
-        #expect(await bench.pending() == 0)
-        _ = await bench.perform(.write)
+        #expect(report.zones.first?.objects?.drifted.isEmpty == true)
+        #expect(await bench.pending() == 1)
+        _ = await bench.perform(.write, .pending)
         #expect(await bench.isInStep())
     }
 }

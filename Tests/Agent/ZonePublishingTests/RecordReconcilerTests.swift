@@ -191,15 +191,17 @@ import ZonePublishing
         let bench = try await Bench()
         try await bench.provider.put(Self.set("web2.example.com", [192, 0, 2, 1]))
         let report = await bench.perform(.write, .pending)
-        #expect(report.written == 5)
+        #expect(report.written == 4)
         let conflicts = report.zones.compactMap(\.plan).flatMap(\.conflicts)
-        #expect(try conflicts.map(\.key) == [Self.key("web2.example.com")])
-        #expect(conflicts.map(\.reason) == [.unmarked(isEqual: false)])
+        // Its PTR record waits too.
+        #expect(conflicts.map(\.key.type) == [.ptr, .a])
+        #expect(try conflicts.last?.key == Self.key("web2.example.com"))
+        #expect(conflicts.last?.reason == .unmarked(isEqual: false))
         #expect(await !bench.reconciler.hasWork(), "it would be tried in a circle")
-        #expect(await bench.pending() == 1)
+        #expect(await bench.pending() == 2)
         try await bench.provider.remove(Self.key("web2.example.com"))
         await bench.reconciler.retryEverything()
-        #expect(await bench.perform(.write, .pending).written == 1)
+        #expect(await bench.perform(.write, .pending).written == 2)
         #expect(await bench.isInStep())
     }
 
@@ -417,9 +419,9 @@ import ZonePublishing
         await bench.provider.set { $0.fault = (.before, after: 0) }
         let report = await bench.perform(.clean(only: nil, writes: true))
         #expect(report.failure?.isTransient == true)
-        // The reverse zone comes first and failed, so none of its changes is reported as done.
-        #expect(report.zones.map(\.written) == [0, 3])
-        #expect(report.zones.map(\.done.count) == [0, 3])
+        // The forward zone was first and failed, so none of its changes is reported as done.
+        #expect(report.zones.map(\.written) == [3, 0])
+        #expect(report.zones.map(\.done.count) == [3, 0])
         #expect(await bench.provider.entries.count == 3)
     }
 }

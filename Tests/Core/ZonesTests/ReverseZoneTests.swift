@@ -77,6 +77,8 @@ import Zones
         let network = try #require(CIDR("192.0.2.64/26"))
         let apex = try #require(DomainName("customer1.2.0.192.in-addr.arpa"))
         let zone = try #require(ReverseZone(classless: apex, of: network))
+        let other = try #require(DomainName("0-63.2.0.192.in-addr.arpa"))
+        #expect(ReverseZone(classless: other, of: network) == nil)
         for isClassless in [false, true] {
             let zones = try ReverseZone.covering([network], isClassless: isClassless, named: [zone])
             #expect(zones == [zone])

@@ -178,8 +178,10 @@ import Testing
         #expect(try await source.collect(.full).problems == [])
         try await first.command(#"{"do": "heal"}"#)
         try await second.command(#"{"do": "revoke"}"#)
-        await #expect(throws: ProxmoxError.self) { try await source.collect(.changes) }
-        #expect(try await source.collect(.full).problems == [])
+        // A refused token is no reason to move: the other host may have left the cluster.
+        for _ in 1...2 {
+            await #expect(throws: ProxmoxError.self) { try await source.collect(.full) }
+        }
     }
 
     @Test func anUntrustedServerIsRefusedBeforeTheTokenIsSent() async throws {

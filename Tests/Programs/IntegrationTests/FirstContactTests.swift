@@ -60,8 +60,8 @@ extension PublishingTests {
             try await eventually("the rest is written") {
                 try await lab.powerDNS.marked() == ["vm104.example.com. A"]
             }
-            try await eventually("three are in conflict") {
-                try lab.agent.answer("conflicts")["conflicts"]?.elements?.count == 3
+            try await eventually("three are in conflict, and the PTR record of the last waits") {
+                try lab.agent.answer("conflicts")["conflicts"]?.elements?.count == 4
             }
             #expect(
                 try lab.agent.control("conflicts").output
@@ -80,7 +80,8 @@ extension PublishingTests {
                     == Set([101, 102, 104].map { "vm\($0).example.com. A" }))
             #expect(
                 try lab.problems().contains {
-                    $0.contains("vm103.example.com. A cannot be written: a record made by hand")
+                    $0.contains(
+                        "vm103.example.com. A (and 1 more) cannot be written: a record made by")
                 })
             // The records are ours now: changed and removed like any other.
             try await lab.cluster.command(
@@ -110,7 +111,7 @@ extension PublishingTests {
             }
         }
 
-        @Test func whatOthersChangedIsReportedAndNotRepairedSilently() async throws {
+        @Test func whatIsMissingIsWrittenAndWhatOthersChangedIsReported() async throws {
             let lab = try await PublishingLab(SampleGuest.several(4))
             try await lab.start()
             #expect(lab.agent.stop() == 0)
@@ -124,22 +125,16 @@ extension PublishingTests {
             _ = try await lab.powerDNS.counts()
             // The check at the start finds both.
             try await lab.agent.start()
-            try await eventually("both are told") {
-                let problems = try lab.problems()
-                return problems.contains {
-                    $0.contains("changed there by somebody else: vm101.example.com. A and 1 more")
-                        && $0.contains("pipam reconcile corrects it")
-                }
-                    && problems.contains {
-                        $0.contains("vm103.example.com. A cannot be written: somebody changed")
-                    }
+            try await eventually("the missing ones are back") {
+                let sets = try await lab.powerDNS.sets()
+                return sets["vm101.example.com. A"] != nil && sets["vm102.example.com. A"] != nil
             }
-            #expect(try lab.state() == "behind")
-            #expect(try lab.agent.outcome(["reconcile", "--dry-run"]).output.contains("2 steps"))
-            #expect(try await lab.powerDNS.writes() == 0)
+            try await eventually("the changed one is told") {
+                try lab.problems().contains {
+                    $0.contains("vm103.example.com. A cannot be written: somebody changed")
+                }
+            }
             #expect(try lab.agent.outcome(["reconcile"]).status == 2)
-            let sets = try await lab.powerDNS.sets()
-            #expect(sets["vm101.example.com. A"] != nil && sets["vm102.example.com. A"] != nil)
             #expect(try !lab.problems().contains { $0.contains("by somebody else") })
             // A record that was removed there is written again.
             try await lab.powerDNS.edit(
@@ -207,7 +202,8 @@ extension PublishingTests {
             for agent in [lab.agent, other] { _ = try agent.outcome(["reconcile"]) }
             #expect(try await lab.powerDNS.sets() == after)
             #expect(try lab.state() == "in_step")
-            #expect(try other.outcome(["clean"]).output.contains("3 entries removed"))
+            // The name in conflict got no PTR record.
+            #expect(try other.outcome(["clean"]).output.contains("2 entries removed"))
             #expect(try await lab.powerDNS.sets() == before)
         }
     }

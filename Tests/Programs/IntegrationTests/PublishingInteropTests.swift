@@ -147,13 +147,14 @@ extension PublishingTests {
             try await expect(before, at: lab)
             _ = try await lab.powerDNS.counts()
             let dryRun = try lab.agent.outcome(["clean", "--dry-run"])
-            #expect(dryRun.output.contains("85 entries would be removed"), "\(dryRun)")
+            // The 15 names that others had first got no PTR records.
+            #expect(dryRun.output.contains("70 entries would be removed"), "\(dryRun)")
             #expect(try await lab.powerDNS.writes() == 0)
 
             try await lab.agent.start()
             let clean = try lab.agent.outcome(["clean"])
             #expect(clean.status == 2)
-            #expect(clean.output.contains("85 entries removed"), "\(clean)")
+            #expect(clean.output.contains("70 entries removed"), "\(clean)")
             #expect(clean.output.contains("Publishing is paused"))
             try await expect(before, at: lab)
             #expect(try await lab.powerDNS.sets().count == before.count)

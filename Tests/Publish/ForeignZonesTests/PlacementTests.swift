@@ -92,7 +92,10 @@ import Testing
         var survey = Survey<RecordSetKey>()
         _ = placement.place([try Sample.key("a.dmz.office.example.", .a)], in: &survey)
         #expect(survey.proposedZones == nil)
-        #expect(survey.zones["dmz.office.example."]?.obstacle?.remedy == "create it there")
+        #expect(
+            survey.zones["dmz.office.example."]?.obstacle?.remedy
+                == "create dmz.office.example. there, or to write that domain too, run pipamctl "
+                + "provider add powerdns --add-zone office.example")
     }
 
     @Test(arguments: [["example.net."], ["."], []])

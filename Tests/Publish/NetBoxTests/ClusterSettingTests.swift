@@ -71,7 +71,9 @@ import Testing
         for new in ["second \(rig.network)", "third \(rig.network)"] {
             try await rig.call(.patch, .cluster, own, #"{"name":"\#(new)"}"#)
             #expect(try await rig.isInStep())
-            #expect(try await rig.plan().notes.count == (hasOlderMark ? 1 : 0))
+            // Once the names agree, the mark records the setting.
+            let isUnsure = hasOlderMark && new.hasPrefix("second")
+            #expect(try await rig.plan().notes.count == (isUnsure ? 1 : 0))
             try name(new, in: &rig)
             #expect(try await rig.run().allSatisfy { $0.guest == nil })
         }

@@ -20,7 +20,7 @@ import Testing
 
     @Test(arguments: [
         (200, "PowerDNS Admin", ProviderError.Kind.permanent),
-        (302, "302 Found", .permanent), (401, "Log in", .permanent),
+        (401, "Log in", .permanent),
         (403, "403 Forbidden", .permanent), (404, "404 Not Found", .permanent),
         (502, "502 Bad Gateway", .transient), (504, "504 Gateway Time-out", .transient),
     ])
@@ -28,15 +28,28 @@ import Testing
     {
         let server = try await TestServer("http_server.py")
         let page = "\\n<html><head><title>\(title)</title></head><body><h1>x</h1></body></html>"
-        try await server.command(
-            "{\"do\": \"answer\", \"path\": \"/api/v1/servers/localhost\", \"status\": \(status), "
-                + "\"body\": \"\(page)\"}")
+        for path in ["", "/zones", "/zones?dnssec=false"] {
+            try await server.command(
+                "{\"do\": \"answer\", \"path\": \"/api/v1/servers/localhost\(path)\", "
+                    + "\"status\": \(status), \"body\": \"\(page)\"}")
+        }
         let error = try await Self.error(try server.text("url"))
         #expect(error.kind == kind)
         #expect(error.reason.contains("a web page, \"\(title)\""), "\(error)")
         #expect(error.reason.contains(try server.text("url")), "\(error)")
-        #expect(error.remedy.contains("dns.powerdns.url"), "\(error)")
+        #expect(error.remedy.contains(status < 500 ? "dns.powerdns.url" : "proxy"), "\(error)")
         #expect(!error.reason.contains("<"), "\(error)")
+    }
+
+    @Test func aRedirectionNamesItsTarget() async throws {
+        let target = "https://ns.example/dns/api/v1/servers/localhost"
+        let server = try await TestServer("http_server.py")
+        try await server.command(
+            "{\"do\": \"answer\", \"path\": \"/api/v1/servers/localhost\", \"status\": 302, "
+                + "\"headers\": {\"Location\": \"\(target)\"}}"
+        )
+        let error = try await Self.error(try server.text("url"))
+        #expect(error.remedy == "set dns.powerdns.url to https://ns.example/dns")
     }
 
     @Test func tlsWherePlainHTTPIsSpoken() async throws {

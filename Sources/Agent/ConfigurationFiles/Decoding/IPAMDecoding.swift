@@ -98,7 +98,7 @@ extension ConfigurationDecoder {
         return isNamed || server == "netbox" && !section.has("provider") && !section.has("phpipam")
     }
 
-    /// Reads the URL of a server that may be below a path. `/api` at the end is dropped.
+    /// Reads the URL of a server that may be below a path. The API's own path is dropped.
     static func pathURL(_ text: String) -> (text: String, base: BaseURL)? {
         guard !text.utf8.contains(where: { "?#@ ".utf8.contains($0) }),
             let scheme = text.firstRange(of: "://")
@@ -108,7 +108,9 @@ extension ConfigurationDecoder {
         guard let base = BaseURL(String(text[..<end])) else { return nil }
         var path = text[end...]
         while path.hasSuffix("/") { path = path.dropLast() }
-        if path.hasSuffix("/api") { path = path.dropLast(4) }
+        for ending in ["/servers/localhost", "/api/v1", "/api"] where path.hasSuffix(ending) {
+            path = path.dropLast(ending.count)
+        }
         return (base.text + path, base)
     }
 }

@@ -28,7 +28,8 @@ extension ConfigurationDecoder {
     private mutating func powerDNSURL(_ section: ConfigurationSection) -> String? {
         require(section, "url", "give the API's base URL, such as http://127.0.0.1:8081")
         guard let text = section.text("url") else { return nil }
-        guard let url = BaseURL(text) else {
+        // No other version of the API exists, and no proxy's path ends like one.
+        guard let (whole, url) = Self.pathURL(text), !whole.dropLast().hasSuffix("/api/v") else {
             report(section, "url", BaseURL.wanted(text, example: "http://127.0.0.1:8081"))
             return nil
         }
@@ -41,7 +42,7 @@ extension ConfigurationDecoder {
         if url.isEncrypted, section.boolean("insecure") == true {
             warnOfInsecure(section, exposing: "key")
         }
-        return url.text
+        return whole
     }
 
     /// Decodes `[dns.rfc2136]`; `nil` if it is not configured or lacks a valid server.

@@ -49,7 +49,7 @@ extension ConfigurationDecoder {
     /// authentication, so anybody who reaches the port can change all records.
     private mutating func webhookURL(_ section: ConfigurationSection) -> String? {
         guard let text = section.text("url") else { return nil }
-        guard let url = BaseURL(text) else {
+        guard let (whole, url) = Self.pathURL(text) else {
             report(section, "url", BaseURL.wanted(text, example: "http://127.0.0.1:8888"))
             return nil
         }
@@ -60,6 +60,6 @@ extension ConfigurationDecoder {
                     + "listen at 127.0.0.1 on each Proxmox host, or protect its port with a "
                     + "firewall")
         }
-        return url.text
+        return whole
     }
 }

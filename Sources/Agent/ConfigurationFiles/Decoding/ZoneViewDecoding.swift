@@ -60,8 +60,9 @@ extension ConfigurationDecoder {
             {
                 warn(
                     section, "zones", line: line,
-                    "no mapping has names in \(zone); unless an added network has that domain, "
-                        + "add it to dns.zones with a mapping")
+                    "no mapping has names in \(zone); unless it holds the domain of an added "
+                        + "network or a former domain, remove it from the list or give it a mapping"
+                )
             }
         }
         if zones.isEmpty, elements.isEmpty {

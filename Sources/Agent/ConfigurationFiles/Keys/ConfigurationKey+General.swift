@@ -43,7 +43,7 @@ extension ConfigurationKey {
                 "How often records at providers are checked and corrected; 0: never."),
             Setting(
                 "drift_check_interval", \.driftCheckInterval, .seconds(60...2_592_000),
-                "How often they are checked and only reported, if full_reconcile_interval is 0."),
+                "How often they are checked, without removals, if full_reconcile_interval is 0."),
             Setting(
                 "brake.count", \.brake.count, .integer(5...1_000_000),
                 "Hold back changes to more guests than this, per zone and hour."),

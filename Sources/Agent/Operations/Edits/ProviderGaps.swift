@@ -22,9 +22,12 @@ extension ClusterSettings {
                 {
                     effect = "loses the"
                 }
+                let hasCommand = key == "dns.\(provider).zones" && !provider.hasPrefix("webhook.")
+                let command = ": pipamctl provider add \(provider) --add-zone \(domain.undotted)"
                 return
                     "\(provider) \(effect) names of network \(network.name), since \(key) leaves "
                     + "out \(domain.undotted); add it there"
+                    + (hasCommand ? commandHint(command) : "")
             }
         }
     }

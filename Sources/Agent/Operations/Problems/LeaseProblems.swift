@@ -1,10 +1,12 @@
 import ClusterState
+import Control
 import Inventory
 import Problems
 import Records
 import Zones
 
-/// Notices about addresses from dynamic updates that the operator's records contradict.
+/// Notices about addresses from dynamic updates that the operator's records contradict, or
+/// guests if another pipam wrote them.
 struct LeaseProblems {
     let state: ReplicatedState
 
@@ -12,9 +14,8 @@ struct LeaseProblems {
         let zones = state.zones
         let covered = zones.provisioned.keyed.byName.values.joined().filter { keyed in
             let key = keyed.records.key
-            guard key.type == .a || key.type == .aaaa, let own = cover(of: key) else {
-                return false
-            }
+            guard key.type == .a || key.type == .aaaa else { return false }
+            guard let own = cover(of: key) else { return taker(of: keyed) != nil }
             let answered =
                 own.key == key ? own.data : zones.addresses(behind: key.owner)?.map(\.octets)
             return zones.holds(key.owner) && !Set(answered ?? []).isSuperset(of: keyed.records.data)
@@ -33,8 +34,25 @@ struct LeaseProblems {
         }.first
     }
 
+    /// The guest whose name hides other addresses that another pipam wrote. What a DHCP server
+    /// writes for a guest's name is usually about that very guest.
+    private func taker(of keyed: KeyedSet) -> GuestID? {
+        let key = keyed.records.key
+        guard state.updateKeys[keyed.keyName]?.client == UpdateClient.pipam.rawValue,
+            let hidden = state.zones.keyedSets(at: key.owner).first(where: { $0.set == keyed }),
+            case .guest(let guest) = hidden.cover
+        else { return nil }
+        let answered = state.zones.addresses(behind: key.owner)?.map(\.octets) ?? []
+        return Set(answered).isSuperset(of: keyed.records.data) ? nil : guest
+    }
+
     private func notice(_ keyed: KeyedSet) -> Problem {
         let key = keyed.records.key
+        if cover(of: key) == nil, let guest = taker(of: keyed) {
+            return .updateCovered(
+                key, in: state.zones.apex(of: key.owner) ?? .root, updateKey: keyed.keyName,
+                written: keyed.records.presentations.first ?? "", by: guest.vmid)
+        }
         let own = state.zones.statics.sets(at: key.owner)
         let answered = cover(of: key)?.presentations ?? []
         let written = keyed.records.presentations.first { !answered.contains($0) }

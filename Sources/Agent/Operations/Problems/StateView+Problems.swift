@@ -1,4 +1,5 @@
 import AgentStatus
+import ClusterState
 import Problems
 
 extension StateView {
@@ -27,9 +28,11 @@ extension StateView {
     func providerProblems(_ parts: PartStatus.Values) -> [Problem] {
         parts.providers.values.sorted { $0.name < $1.name }.flatMap { provider in
             provider.problems
-                + (former[provider.name] ?? []).sorted().map { zone in
-                    Problem.providerZoneLeft(
-                        zone, at: provider.name, isOurs: unlisted.contains(zone))
+                + provider.leftZones.sorted().map { .providerZoneLeft($0, at: provider.name) }
+                + unlisted.filter { $0.provider == provider.name }.map {
+                    .providerDomainUnlisted(
+                        $0.domain, at: $0.provider,
+                        isLoss: $0.isLoss || !provider.leftZones.isEmpty)
                 }
         }
     }

@@ -26,6 +26,8 @@ extension ProviderForecast {
         proposedZones = report.proposedZones.map { list in
             list + named.filter { !list.contains($0) }
         }
+        unlistedDomains = UnlistedDomain.all(at: report.provider, in: state).map(\.domain.undotted)
+        readOnlyZones = ReadOnlyZones(outcome, in: state)
         missingFields = outcome.missingFields
         mayMakeFields = outcome.mayMakeFields
         let answer = try PlanAnswer(plans: plans).fingerprinted()
@@ -55,10 +57,12 @@ extension ProviderForecast {
             report.zones.filter { $0.obstacle == nil }.compactMap { DomainName($0.zone) })
         let view = state.settings.providers[report.provider]?.view
         let ours = state.zones.zones.keys.filter { !$0.isReverse }.sorted()
-        let withheld = ours.filter { apex in
+        let former = FormerDomains(at: report.provider, in: state).domains
+        let withheld = ours.filter { !former.contains($0) }.filter { apex in
             view.map { !$0.holds(apex) && !$0.zones.contains { $0.isAtOrBelow(apex) } } ?? false
         }
-        let forward = ours.filter { view?.holds($0) ?? true }.compactMap { apex in
+        let forward = ours.filter { !former.contains($0) && view?.holds($0) ?? true }.compactMap {
+            apex in
             apex.selfAndAncestors.first(where: theirs.contains).map { zone in
                 let name = zone == apex ? "of that name" : zone.undotted
                 return "\(apex.undotted) goes into its zone \(name)."
@@ -123,5 +127,28 @@ extension ProviderForecast {
                 + Wording.first(names)
         }
         return [taken, others].compactMap(\.self)
+    }
+}
+
+extension ReadOnlyZones {
+    /// `nil` if the trial found none.
+    fileprivate init?(_ outcome: ProviderTrial.Outcome, in state: ReplicatedState) {
+        let refusals = outcome.readOnlyZones
+        guard let first = refusals.min(by: { $0.key < $1.key })?.value else { return nil }
+        let listed = state.settings.providers[outcome.report.provider]?.view?.zones ?? []
+        let present =
+            listed.isEmpty ? state.settings.naming.zones + [.inAddrArpa, .ip6Arpa] : listed
+        let used = outcome.report.zones.compactMap { DomainName($0.zone) }
+        let others = Set(present + used).filter { zone in
+            // The names of a listed zone that the server lacks go into the zone around it.
+            let isInside = !used.contains(zone) && refusals.keys.contains(where: zone.isAtOrBelow)
+            return !isInside && !refusals.keys.contains { $0.isAtOrBelow(zone) }
+        }
+        let names = { (isReverse: Bool) in
+            others.filter { $0.isReverse == isReverse }.map(\.undotted).sorted()
+        }
+        self.init(
+            names: refusals.keys.sorted().map(\.undotted), reason: first.reason,
+            remedy: first.remedy, others: names(false) + names(true))
     }
 }

@@ -15,6 +15,8 @@ struct SetupChange {
     private(set) var others: ClusterSettings
     /// Set if setup's domain replaces another.
     private(set) var renaming: (former: DomainName, new: DomainName)?
+    /// The providers whose lists of zones leave out setup's domain; `nil` if there are none.
+    private(set) var providersWithoutDomain: [String]?
     private let present: ClusterSettings
 
     /// - Parameter initialZone: the zone that hosts have until the first domain replaces it.
@@ -27,6 +29,10 @@ struct SetupChange {
         others = wanted
         guard let domain = DomainName(draft.domain), let chosen = wanted.mapping(of: domain)
         else { return }
+        let without = wanted.providers.filter {
+            $0.value.view?.leavesOut(domain, with: chosen.networks) == true
+        }
+        providersWithoutDomain = without.isEmpty ? nil : without.keys.sorted()
         if present.naming.mappings.isEmpty {
             others.naming.mappings.removeAll { $0 == chosen }
             if let initialZone { restoreZone(of: initialZone) }
@@ -103,12 +109,5 @@ struct SetupChange {
 extension ClusterSettings {
     fileprivate func mapping(of domain: DomainName) -> NamingPolicy.Mapping? {
         naming.mappings.first { $0.domain == domain }
-    }
-}
-
-extension DomainName {
-    /// The same name under another domain; `nil` if it is not under `former`, or gets too long.
-    func moved(from former: DomainName, to new: DomainName) -> DomainName? {
-        isAtOrBelow(former) ? DomainName(wire: wire.dropLast(former.wire.count) + new.wire) : nil
     }
 }

@@ -10,14 +10,19 @@ extension SetupPreview {
         let latest = state.latestFileSettings
         self.init(arrival: Arrival(of: change.wanted, in: latest))
         held = HeldSettings(in: state)
+        providersWithoutDomain = change.providersWithoutDomain
         guard held != nil || arrival != .whole else { return }
-        otherRemovals = HeldSettings(in: applying(.configure(change.others), to: state))
-
-        let earlier = change.renaming.flatMap { state.zones.redirection(of: $0.new, to: $0.former) }
+        let earlier = change.renaming.flatMap { former, new in
+            // The domain that an earlier change led to may have gone without a redirection.
+            FormerDomains.isOne(new, in: state)
+                ? state.zones.statics.sets[.init(owner: new, type: .dname)]
+                : state.zones.redirection(of: new, to: former)
+        }
         var trial = state
         if let earlier {
             trial = applying(.editRecords(RecordEdit([.init(earlier.key, nil)])), to: trial)
         }
+        otherRemovals = HeldSettings(in: applying(.configure(change.others), to: trial))
         trial = applying(.configure(change.wanted), to: trial)
         removals = HeldSettings(in: trial)
         if let removals {
@@ -62,6 +67,8 @@ extension FormerDomain {
         var all = records.filter { $0.owner != domain || [.cname, .dname].contains($0.type) }
             .map { "\($0.owner.undotted) \($0.type)" }
         all += inner.sorted().map { "the zone \($0.undotted)" }
+        all += domain.ancestors.filter { zones.statics.sets[.init(owner: $0, type: .dname)] != nil }
+            .map { "\($0.undotted) DNAME" }
         all += guests.map { "a name of guest \($0.vmid)" }
         obstacles = Array(all.prefix(HeldSettings.listedNames))
         furtherObstacles = all.count - obstacles.count

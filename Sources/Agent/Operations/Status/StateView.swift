@@ -21,11 +21,8 @@ struct StateView: Sendable {
     let pendingWrites: [String: Int]
     /// The number of pending entries that are not known to need the operator, keyed by provider.
     let unblockedWrites: [String: Int]
-    /// For each provider, its zones that were approved or written to and belong to none of our
-    /// zones any more.
-    let former: [String: Set<String>]
-    /// Those of `former` in which we still have names, or zones.
-    let unlisted: Set<String>
+    /// The domains that providers' lists of zones leave out.
+    let unlisted: [UnlistedDomain]
     /// Providers that left the settings, with the zones where our records may still be.
     let abandoned: [String: [String]]
     /// The providers of a restored backup that have not been connected again.
@@ -49,12 +46,7 @@ struct StateView: Sendable {
         pendingWrites = statuses.keys.reduce(into: [:]) {
             $0[$1] = (providers[$1]?.pending.count ?? 0) + (ledgers[$1]?.pending.count ?? 0)
         }
-        former = statuses.mapValues { state.zonesLeftBehind(at: $0.name) }
-        let apexes = Array(state.zones.zones.keys)
-        unlisted = Set(former.values.joined()).filter { zone in
-            guard let name = DomainName(zone) else { return false }
-            return apexes.contains { $0.isAtOrBelow(name) || name.isAtOrBelow($0) }
-        }
+        unlisted = UnlistedDomain.all(in: state)
         let awaited = state.awaitedProviders
         self.awaited = awaited
         abandoned = state.abandonedProviders.filter { !awaited.contains($0.key) }

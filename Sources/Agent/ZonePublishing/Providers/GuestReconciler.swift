@@ -311,16 +311,17 @@ extension GuestReconciler {
         }
     }
 
-    /// Handles drift in guests that are not pending. A guest with a field that still has our own
-    /// former value is marked pending, to be written again; objects that somebody removed are only
-    /// reported.
+    /// Handles drift in guests that are not pending. A guest with a missing object, or with a field
+    /// that still has our own former value, is marked pending, to be written again. Objects that
+    /// would be removed are only reported.
     private func markChangedPending(
         _ objects: PublishingReport.Objects, _ zone: inout PublishingReport.ZoneReport, _ work: Work
     ) async throws(ProviderError) {
         let unowed = objects.steps.filter { step in
             step.guest.map { work.pending[$0] == nil } ?? false
         }
-        let changed = Set(unowed.filter { $0.action == .change }.compactMap(\.guest))
+        let changed = Set(
+            unowed.filter { [.create, .change].contains($0.action) }.compactMap(\.guest))
         zone.objects?.drifted = Set(
             unowed.filter { step in step.guest.map { !changed.contains($0) } ?? false }
                 .map(\.object))

@@ -2,10 +2,11 @@ package import AgentStatus
 package import ClusterState
 package import ConfigurationFiles
 import DynamicUpdate
-import Inventory
+package import Inventory
 import NetBox
 import PHPIPAM
-import Planning
+package import Planning
+import PowerDNS
 import Records
 import StateStorage
 
@@ -20,6 +21,8 @@ package struct ProviderTrial {
         package var missingFields: [String] = []
         /// Whether the provider's token may create them.
         package var mayMakeFields = false
+        /// The reverse zones that pipam may read and not change, with the server's refusal.
+        package var readOnlyZones: [DomainName: ProviderError] = [:]
     }
 
     private let name: String
@@ -60,8 +63,10 @@ package struct ProviderTrial {
             throw ProviderError("the settings have no \(name) with its secret")
         }
         let report = try await plan(by: reconciler)
-        try await checkWriting(report)
-        return Outcome(report: report)
+        if let settings = PHPIPAMSettings(configuration, cluster: cluster) {
+            try await PHPIPAMClient(settings).checkWriting()
+        }
+        return Outcome(report: report, readOnlyZones: try await checkWriting(report))
     }
 
     /// Creates the custom fields that NetBox lacks.
@@ -89,19 +94,35 @@ package struct ProviderTrial {
             by: GuestReconciler(provider: try NetBoxProvider(settings), stateStore: store))
     }
 
-    /// A plan shows only that pipam may read. PowerDNS has one key for everything.
-    private func checkWriting(_ report: PublishingReport) async throws(ProviderError) {
-        if let settings = PHPIPAMSettings(configuration, cluster: cluster) {
-            try await PHPIPAMClient(settings).checkWriting()
+    /// Finds out whether pipam may change the zones, since a plan shows only that it may read them.
+    /// Returns the reverse zones that refuse, and have nothing of ours; throws for any other.
+    private func checkWriting(_ report: PublishingReport) async throws(ProviderError)
+        -> [DomainName: ProviderError]
+    {
+        let powerDNS = try PowerDNSSettings(configuration, cluster: cluster).map {
+            settings throws(ProviderError) in try PowerDNSProvider(settings)
         }
-        guard let settings = DynamicUpdateSettings(configuration, cluster: cluster) else { return }
-        let provider = DynamicUpdateProvider(settings)
+        let updates = DynamicUpdateSettings(configuration, cluster: cluster).map {
+            DynamicUpdateProvider($0)
+        }
+        try await powerDNS?.probe()
+        try await updates?.probe()
+        var refusals: [DomainName: ProviderError] = [:]
         for zone in report.zones {
             guard let plan = zone.plan, let apex = DomainName(zone.zone),
                 let key = plan.groups.first?.steps.first?.key ?? plan.settled.first
             else { continue }
-            try await provider.checkWriting(key, in: apex)
+            do {
+                try await powerDNS?.checkWriting(in: zone.zone)
+                try await updates?.checkWriting(key, in: apex)
+            } catch {
+                let isNew =
+                    plan.settled.isEmpty && (plan.groups + plan.held).allSatisfy(\.isCreation)
+                guard apex.isReverse, isNew, error.kind == .permanent else { throw error }
+                refusals[apex] = error
+            }
         }
+        return refusals
     }
 }
 

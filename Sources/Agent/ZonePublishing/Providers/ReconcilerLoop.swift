@@ -5,6 +5,7 @@ import Planning
 import Problems
 package import StateStorage
 package import Threads
+import Zones
 
 /// Decides when a provider is compared and written to: soon after a change, again after a failure,
 /// and completely at fixed intervals, or sooner if somebody else has changed a zone there.
@@ -60,7 +61,7 @@ package struct ReconcilerLoop: Sendable {
         // A first comparison at once, so that a provider that cannot be reached is noticed early.
         var nextCheck = clock.now
         var last = clock.now..<clock.now
-        var checkedZones: Set<DomainName> = []
+        var checkedZones: [Set<DomainName>] = []
         var early = EarlyChecks()
         while !Task.isCancelled {
             await signal.wait(until: min(nextPoll, nextCheck, nextRecheck(after: last) ?? nextPoll))
@@ -79,7 +80,7 @@ package struct ReconcilerLoop: Sendable {
             }
             let now = clock.now
             // Only a comparison of everything renews the list of zones in the status.
-            let zones = await stateStore.read { $0.addedZones(at: reconciler.name) }
+            let zones = await concernedZones()
             if zones != checkedZones {
                 checkedZones = zones
                 nextCheck = now
@@ -110,6 +111,18 @@ package struct ReconcilerLoop: Sendable {
             {
                 nextCheck = clock.now
             }
+        }
+    }
+
+    /// What decides which zones of a DNS provider are compared, and how.
+    private func concernedZones() async -> [Set<DomainName>] {
+        let name = reconciler.name
+        return await stateStore.read { state in
+            guard let settings = state.settings.providers[name] else { return [] }
+            return [
+                Set(state.zones.zones.keys), Set(settings.view?.zones ?? []),
+                state.addedZones(at: name), FormerDomains(at: name, in: state).domains,
+            ]
         }
     }
 

@@ -8,9 +8,33 @@ import Threads
 import Zones
 
 extension RecordReconciler {
+    /// Compares these record sets with what the provider has in a zone, and reports the plan.
+    func compare(
+        _ keys: Set<RecordSetKey>, with reading: Reading<RecordSetKey, RecordSet>,
+        _ request: PublishingRequest, _ work: inout Work,
+        _ report: inout PublishingReport.ZoneReport
+    ) async -> RecordPlan {
+        let wanted = keys.filter { !request.isClean && work.wanted[$0] != nil }
+        let foreign = await foreignAddresses(beside: wanted, reading)
+        report.besideForeign = Set(
+            foreign.keys.filter { reading.entries[$0]?.ownership == .ours(isIntact: true) })
+        work.heldPointers = await heldPointers(among: wanted, reading, work)
+        if request.depth == .everything, request.comparesWithState {
+            report.left = await leftSets(in: reading, work)
+        }
+        // Whoever names the zone has been told what is left in it.
+        if request.zone != nil { work.sightings.formUnion(report.left) }
+        var compared = reading
+        if work.hasUnlistedDomain, request.zone == nil { compared = reading.without(report.left) }
+        let plan = await plan(request, updating: &work, keys, compared, foreign, report.zone)
+        if request.comparesWithState { await noteAstray(among: keys, plan, reading, foreign) }
+        report.plan = plan
+        return plan
+    }
+
     /// Plans one zone from the state and the provider's records. Held changes of names that lead to
     /// another guest are let through, and added to `work.sightings`.
-    func plan(
+    private func plan(
         _ request: PublishingRequest, updating work: inout Work, _ keys: Set<RecordSetKey>,
         _ reading: Reading<RecordSetKey, RecordSet>, _ foreign: [RecordSetKey: ForeignAddresses],
         _ zone: String
@@ -42,6 +66,11 @@ extension RecordReconciler {
         for key in keys {
             guard let set = work.wanted[key] else { continue }
             if set.isPlaceholder, reading.hasOthersRecords(at: key.owner) { continue }
+            if let reason = work.heldPointers[key] {
+                // One of ours has the guest's earlier name, and goes.
+                if reading.entries[key]?.ownership == .ours(isIntact: true) { continue }
+                if reading.entries[key] == nil { impossible[key] = impossible[key] ?? reason }
+            }
             desired[key] = set
             if let refusal = refusals[key], refusal.set == set { impossible[key] = refusal.reason }
             if set.isPlaceholder, let reason = impossible[key] {
@@ -75,10 +104,13 @@ extension RecordReconciler {
         // Guests matter only for the brake, and those of the whole zone cost another request.
         guard plan.countedSteps > 0 || !plan.held.isEmpty else { return plan.limited(to: request) }
         for step in (plan.groups + plan.held).flatMap(\.steps) {
-            context.guests[step.key] = step.former?.hostName
+            context.guests[step.key] = step.former.map(work.guest)
         }
         let others = request.depth == .pending ? await wantedSets(in: zone) : []
+        // No other names of a former domain are known without comparing everything.
+        let isFormer = keys.contains { work.formerDomains.successor(of: $0.owner) != nil }
         context.wantedInZone = await stateStore.read { [sets = others + desired.values] state in
+            guard !isFormer else { return state.guests.count }
             let exemptsKeys = state.rules.brakesNoKeys
             return Set(sets.filter { !(exemptsKeys && state.zones.isKeyed($0)) }.map(\.hostName))
                 .count
@@ -87,7 +119,7 @@ extension RecordReconciler {
     }
 
     /// Other people's addresses that lead elsewhere than the guest, by our set at the same name.
-    func foreignAddresses(
+    private func foreignAddresses(
         beside keys: some Sequence<RecordSetKey>, _ reading: Reading<RecordSetKey, RecordSet>
     ) async -> [RecordSetKey: ForeignAddresses] {
         var found: [RecordSetKey: ForeignAddresses] = [:]

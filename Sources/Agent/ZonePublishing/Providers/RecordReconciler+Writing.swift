@@ -51,8 +51,10 @@ extension RecordReconciler {
         let steps = chunk.flatMap(\.steps).filter { done.contains($0.key) }
         report.growth += steps.reduce(0) { $0 + $1.growth }
         let counted = steps.filter { !work.sightings.contains($0.key) }
-        let guests = Set(counted.compactMap { $0.former?.hostName })
-        try await record(done, counted: request.isForced ? 0 : guests.count, report.zone, work)
+        let guests = Set(counted.compactMap { $0.former.map(work.guest) })
+        try await record(
+            done.subtracting(work.heldPointers.keys), counted: request.isForced ? 0 : guests.count,
+            report.zone, work)
     }
 
     /// Completes the marks of changes that are done, if the provider writes them separately.

@@ -28,14 +28,17 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
     /// Record sets that the provider refused. They are not tried again until they change.
     var refusals: [RecordSetKey: (set: RecordSet, reason: String)] = [:]
     /// Pending sets that cannot be written for now, with the index at which they became pending.
-    private var parked: [RecordSetKey: UInt64] = [:]
+    private(set) var parked: [RecordSetKey: UInt64] = [:]
     /// The parked sets that the brake holds, as the provider has them.
     private var heldSets: [RecordSetKey: RecordSet] = [:]
     /// The index of the state against which `heldSets` was last checked.
     private var heldSetsIndex: UInt64?
     /// Zones that were added, removed or restored at the provider, and whose records still have to
     /// be marked as pending.
-    private var changedZones: Set<DomainName> = []
+    var changedZones: Set<DomainName> = []
+    /// Our address sets whose names lead elsewhere at the provider, each with the addresses that
+    /// are missing there.
+    var astray: [RecordSetKey: Set<[UInt8]>] = [:]
     /// How often somebody else was seen to change a zone of ours since everything was compared.
     private var foreignChanges = 0
 
@@ -62,11 +65,9 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
         }
     }
 
-    /// Tests the connection by asking the server for its zones.
+    /// Tests the connection by asking the server.
     package func probe() async -> PublishingReport? {
-        await requests.probe { () throws(ProviderError) in
-            _ = try await provider.survey([RecordSetKey]())
-        }
+        await requests.probe { () throws(ProviderError) in try await provider.probe() }
     }
 
     /// Whether any pending records can be written now.
@@ -156,33 +157,67 @@ extension RecordReconciler {
             let gone = Set(survey.withoutZone.keys).subtracting(report.withoutZone.keys)
             try await record(gone.intersection(work.pending.keys), counted: 0, "", work)
         }
+        try await performInZones(request, work, survey, &report)
+        if request.comparesAll {
+            let unread = work.leftZones.subtracting(
+                report.zones.filter { $0.plan != nil }.map(\.zone))
+            report.leftZones = await zonesWithOurRecords(among: unread)
+            foreignChanges -= foreignChangesBefore
+        }
+        if request.bringsIntoStep { park(work, survey, report) }
+    }
+
+    private func performInZones(
+        _ request: PublishingRequest, _ work: Work, _ survey: Survey<RecordSetKey>,
+        _ report: inout PublishingReport
+    ) async throws(ProviderError) {
         var zones = Set(survey.zones.keys)
         // A zone for which no records are wanted may still have some of ours.
         zones.formUnion(request.isClean ? work.knownZones : work.concernedZones)
-        for zone in zones.sorted() where request.zone.map({ $0 == zone }) ?? true {
+        if let zone = request.zone { zones = zones.union(work.leftZones).intersection([zone]) }
+        defer { report.zones.sort { $0.zone < $1.zone } }
+        // Forward zones go first: PTR records wait for names that are in conflict.
+        let isReverse = { (zone: String) in DomainName(zone)?.isReverse == true }
+        for zone in zones.filter({ !isReverse($0) }).sorted() + zones.filter(isReverse).sorted() {
             var zoneReport = PublishingReport.ZoneReport(zone)
             zoneReport.obstacle =
-                obstacle(to: zone, request, survey)
+                obstacle(to: zone, request, work, survey)
                 ?? work.sdnPublishing.obstacle(to: zone, at: provider.name)
             zoneReport.warnings = survey.zones[zone]?.warnings ?? []
             let failure = await perform(request, work, survey, &zoneReport)
             // A zone that no records go to may have been removed, which is no problem.
             let isThere = survey.zones[zone] != nil || zoneReport.plan != nil
-            if isThere || failure != nil { report.zones.append(zoneReport) }
+            if isThere && !isNeedless(zoneReport, request, work) || failure != nil {
+                report.zones.append(zoneReport)
+            }
             // Removing our records continues with the other zones after a failure.
             guard let failure else { continue }
             guard request.isClean, failure.kind != .cancelled else { throw failure }
             report.failure = failure
         }
-        if request.bringsIntoStep { park(work, survey, report) }
-        if request.comparesAll { foreignChanges -= foreignChangesBefore }
+    }
+
+    /// Whether nobody needs to mend a zone's obstacle, since there is nothing to do in the zone.
+    private func isNeedless(
+        _ report: PublishingReport.ZoneReport, _ request: PublishingRequest, _ work: Work
+    ) -> Bool {
+        guard let obstacle = report.obstacle else { return false }
+        if request.isClean {
+            return obstacle.isZoneMissing || !work.knownZones.contains(report.zone)
+        }
+        let isKept = DomainName(report.zone).map(work.formerDomains.keptZones.contains) ?? false
+        return isKept && obstacle.isZoneMissing
     }
 
     /// Why the provider's answers forbid to compare a zone; `nil` if they do not.
     private func obstacle(
-        to zone: String, _ request: PublishingRequest, _ survey: Survey<RecordSetKey>
+        to zone: String, _ request: PublishingRequest, _ work: Work, _ survey: Survey<RecordSetKey>
     ) -> ProviderError? {
-        if let found = survey.zones[zone] { return found.obstacle }
+        if let found = survey.zones[zone] {
+            // A server may hide a zone that has our records. Reading it shows whether it is gone.
+            let isTried = request.isClean && work.knownZones.contains(zone)
+            return isTried && found.obstacle?.isZoneMissing == true ? nil : found.obstacle
+        }
         // To remove all our records, nobody has to know which of them are wanted there.
         return request.isClean ? nil : survey.doubtful[zone]
     }
@@ -208,134 +243,6 @@ extension RecordReconciler {
             let isClosed = survey.destinations[key].map(closed.contains) ?? true
             if isClosed || stuck.contains(key) { parked[key] = index }
         }
-    }
-
-    /// Marks records that somebody changed by hand as pending, so that they are written once the
-    /// change is undone.
-    private func markEditedPending(_ plan: RecordPlan, _ work: Work) async throws(ProviderError) {
-        let edited = plan.conflicts.filter { $0.reason == .edited(isWanted: true) }.map(\.key)
-        let lost = edited.filter { work.pending[$0] == nil }
-        guard !lost.isEmpty else { return }
-        try await markPending(lost, work)
-    }
-
-    /// Marks records without a zone as pending, so that they are written when the zone exists
-    /// again.
-    private func markPending(
-        _ report: inout PublishingReport, _ work: Work
-    ) async throws(ProviderError) {
-        let name = provider.name
-        let wanted = await stateStore.read { state in
-            let keys = state.wantedSets(for: name).keys
-            return Set(keys).subtracting(Self.optional(keys, at: name, in: state))
-        }
-        let survey = try await provider.survey(wanted)
-        report.withoutZone.merge(survey.withoutZone) { $1 }
-        report.checked.formUnion(survey.withoutZone.keys)
-        let withoutZone = survey.withoutZone.keys
-        let lost = await stateStore.read { state in
-            withoutZone.filter { state.providers[name]?.pending[$0] == nil }
-        }
-        guard !lost.isEmpty else { return }
-        try await markPending(lost.sorted(), work)
-    }
-
-    /// Marks the records of zones that were added, removed or restored at the provider as pending,
-    /// since they may now be in another zone or nowhere.
-    private func markChangedZonesPending(_ work: Work) async throws(ProviderError) {
-        guard let observer = provider as? any ZoneObserver else { return }
-        changedZones.formUnion(await observer.drainChangedZones())
-        let zones = changedZones
-        guard !zones.isEmpty else { return }
-        let name = provider.name
-        let keys = await stateStore.read { state in
-            let pending = state.providers[name]?.pending ?? [:]
-            return state.wantedSets(for: name).keys.filter { key in
-                pending[key] == nil && key.owner.selfAndAncestors.contains(where: zones.contains)
-            }
-        }
-        if !keys.isEmpty { try await markPending(keys.sorted(), work) }
-        changedZones = []
-    }
-
-    /// Marks records as pending, in portions that fit in a log entry.
-    private func markPending(_ keys: [RecordSetKey], _ work: Work) async throws(ProviderError) {
-        for portion in EntryPacking.portions(
-            of: keys, upTo: Self.portionKeys, size: \.commandOctets)
-        {
-            try await propose([.markPending(provider: provider.name, keys: portion)], work)
-        }
-    }
-
-    /// The records to compare, with what the state says about them.
-    struct Work: Sendable {
-        /// The term in which this node leads.
-        let term: UInt64
-        /// The index of the state from which the records were taken.
-        let index: UInt64
-        /// The compared record sets that the provider should have.
-        var wanted: [RecordSetKey: RecordSet] = [:]
-        /// Those of `wanted` for which the provider needs no zone.
-        var optional: Set<RecordSetKey> = []
-        /// All compared record sets, including those that have to be removed.
-        var keys: Set<RecordSetKey> = []
-        /// The pending record sets, with the index at which they became pending.
-        var pending: [RecordSetKey: UInt64] = [:]
-        /// The record sets that changed because a running guest was seen with a new address, or for
-        /// a similarly safe cause. The brake does not count them.
-        var sightings: Set<RecordSetKey> = []
-        /// The provider's zones that are approved or were written to.
-        var knownZones: Set<String> = []
-        /// Those of `knownZones` that belong to our zones, if everything is compared.
-        var concernedZones: Set<String> = []
-        /// See `ReplicatedState.addedZones(at:)`.
-        var addedZones: Set<DomainName> = []
-        /// What a proposed list of zones must not change.
-        var listBounds = ZoneList.Bounds()
-        /// The zones that Proxmox's SDN writes to.
-        var sdnPublishing = SDNPublishing()
-    }
-
-    private func work(for request: PublishingRequest, under term: UInt64) async -> Work {
-        let name = provider.name
-        let parked = parked
-        return await stateStore.read { state in
-            var work = Work(term: term, index: state.index)
-            work.addedZones = state.addedZones(at: name)
-            work.listBounds = ZoneList.Bounds(of: name, in: state)
-            work.sdnPublishing = state.sdnPublishing
-            // Our records can still be removed from a provider that left the settings.
-            let ledger = state.providers[name] ?? state.abandonedProviders[name]
-            work.sightings = ledger?.sightings ?? []
-            work.knownZones = Set((ledger?.zones ?? [:]).keys)
-            work.pending = (ledger?.pending ?? [:]).filter { parked[$0.key] != $0.value }
-            switch request.depth {
-            case .everything:
-                work.wanted = state.wantedSets(for: name)
-                work.pending = ledger?.pending ?? [:]
-                for zone in work.knownZones where state.concernsOurZones(zone, at: name) {
-                    work.concernedZones.insert(zone)
-                }
-            case .pending:
-                for owner in Set(work.pending.keys.map(\.owner)) {
-                    for type in RecordType.published {
-                        let key = RecordSetKey(owner: owner, type: type)
-                        work.wanted[key] = state.wantedSet(key, for: name)
-                    }
-                }
-            }
-            work.optional = Self.optional(work.wanted.keys, at: name, in: state)
-            work.keys = Set(work.wanted.keys).union(work.pending.keys)
-            return work
-        }
-    }
-
-    /// Those of these record sets for which the provider needs no zone.
-    private static func optional(
-        _ keys: some Sequence<RecordSetKey>, at name: String, in state: ReplicatedState
-    ) -> Set<RecordSetKey> {
-        let reverse = AnyReverseZone(at: name, in: state)
-        return Set(keys.filter { state.isOptional($0, at: name) || reverse.excuses($0) })
     }
 
     /// Compares and writes one zone. Returns an error if no other zone should be tried.
@@ -383,14 +290,8 @@ extension RecordReconciler {
         if request.depth == .everything, request.comparesWithState {
             report.foreignNames = await foreignNames(in: zone, reading, survey)
         }
-        let foreign = await foreignAddresses(beside: wanted.keys, reading)
-        report.besideForeign = Set(
-            foreign.keys.filter { reading.entries[$0]?.ownership == .ours(isIntact: true) })
-        let plan = await plan(request, updating: &work, keys, reading, foreign, zone)
-        report.plan = plan
-        let steps = plan.groups.flatMap(\.steps)
-        report.drifted = Set(steps.map(\.key).filter { work.pending[$0] == nil })
-        if request.comparesWithState { try await markEditedPending(plan, work) }
+        let plan = await compare(keys, with: reading, request, &work, &report)
+        try await explainDifferences(in: plan, request, work, &report)
         guard request.mayWrite, report.isApproved || request.needsNoApproval else { return }
         let open = plan.openKeys
         // A plan to adopt or remove records does not show which ones are correct.

@@ -60,9 +60,6 @@ struct PointerHistory {
     }
 
     private func named(by data: [UInt8], at key: RecordSetKey) -> (IPAddress, DomainName)? {
-        if key.type == .a || key.type == .aaaa {
-            return IPAddress(octets: data).map { ($0, key.owner) }
-        }
         guard key.type == .ptr, let address = state.zones.address(ofPointer: key.owner) else {
             return nil
         }

@@ -45,7 +45,8 @@ package struct ProviderLedger: Hashable, Sendable {
     package internal(set) var zones: [String: ProviderZone] = [:]
     /// The ownership marks that the provider cannot store, in the form they would have there.
     package internal(set) var marks: [RecordSetKey: String] = [:]
-    /// The zones that a network command removed, while deletions in them are still pending.
+    /// The zones that a network command removed, and former domains that have ended, while
+    /// deletions in them are still pending.
     package internal(set) var leavingZones: Set<DomainName> = []
 
     /// Marks a record set as pending since the command at this index. `isSighting` stays as it is

@@ -1,4 +1,4 @@
-import Inventory
+package import Inventory
 import Planning
 package import Records
 import Zones
@@ -51,6 +51,15 @@ extension ReplicatedState {
             || settings.providers[provider]?.view?.hasTranslations(in: name, by: rules) ?? false
     }
 
+    /// Whether a name lies where a provider gets records from us: in the domain of a mapping, or in
+    /// a reverse zone. Records of ours elsewhere are left from an earlier domain or network.
+    package func isInUse(_ name: DomainName, at provider: String) -> Bool {
+        let view = settings.providers[provider]?.view
+        guard view?.holds(name) ?? true else { return false }
+        guard name.isReverse else { return settings.naming.mapping(holding: name) != nil }
+        return zones.holds(name) || view?.isOfTranslation(name, by: rules) ?? false
+    }
+
     /// Whether a person has approved writing to a zone of a provider, or the settings do.
     ///
     /// - Parameter zone: the provider's name for it.
@@ -98,9 +107,31 @@ extension ReplicatedState {
             } else if rules.separatesZones, let former = before[change.apex] {
                 // The zone around it may have had glue at these names, which is published only now.
                 markPending(former.keys(differentFrom: nil))
+                endFormerNames(of: former, at: change.apex)
             }
         }
         forgetForeignSets(since: before)
+    }
+
+    /// Has the names that a zone redirected removed at providers, now that it is gone (see
+    /// `FormerDomains`). The brake does not count them: their end was announced.
+    private mutating func endFormerNames(of former: Zone, at apex: DomainName) {
+        guard rules.endsFormerNames,
+            let next = former.set(RecordSetKey(owner: apex, type: .dname))?.redirection
+        else { return }
+        let target = zones.end(ofRedirectionAt: next) ?? next
+        let keys = zones.contents.map(\.key).filter(zones.isForProviders).compactMap { key in
+            key.owner.moved(from: target, to: apex).map { RecordSetKey(owner: $0, type: key.type) }
+        }
+        for (name, provider) in settings.providers where !keys.isEmpty {
+            let isWritten = apex.selfAndAncestors.contains {
+                providers[name]?.zones["\($0)"] != nil
+            }
+            guard isWritten, provider.getsAddedZones == true || provider.view?.holds(apex) ?? true
+            else { continue }
+            providers[name]?.leavingZones.insert(apex)
+            for key in keys { providers[name]?.markPending(key, since: index, isSighting: true) }
+        }
     }
 
     /// Marks everything as pending for providers that are new or have a new address. Of those that

@@ -75,8 +75,13 @@ package struct UnmarkedRow: Hashable, Sendable {
     package let holder: String?
     /// Whether it has a host name, MAC address or device other than a name that pipam gave it.
     package let namesDevice: Bool
+    /// Its description, name and device, by which a new holder would show.
+    package let texts: [String]
 
-    package init(_ place: AllocatedAddress, for holder: String?, namesDevice: Bool) {
+    package init(
+        _ place: AllocatedAddress, for holder: String?, namesDevice: Bool, texts: [String] = []
+    ) {
+        self.texts = texts
         self.place = place
         self.holder = holder
         self.namesDevice = namesDevice

@@ -44,15 +44,27 @@ extension Remedy {
             "on the one that is wrong, run `systemctl restart pipam`")
     }
 
-    /// How to remove pipam's records from a zone that the settings no longer list.
-    package static func cleanFormerZone(at provider: String) -> Remedy {
-        Remedy(
-            "or run `pipam clean --provider \(provider)`",
+    /// How to remove pipam's records that are left in a zone of a provider.
+    package static func cleanFormerZone(_ zone: String, at provider: String) -> Remedy {
+        let options = ["--provider", provider, "--zone", zone]
+        return """
+            to delete them, see `pipamctl plan show \(words: options)`, then run `pipamctl plan \
+            apply \(words: options)`
             """
-            then take the provider out of the settings, and run `pipam clean --provider \
-            \(provider) --forget`
-            """,
-            "then put it back, and run `pipamctl publish resume` and `pipamctl plan apply`")
+    }
+
+    /// How to have records that are left at a provider follow their guests again.
+    package static let listFormerZone: Remedy =
+        "to keep them up to date, add the domain or the zone to the settings again"
+
+    /// How to add a domain to a provider's list of zones.
+    package static func listDomain(_ domain: String, at provider: String) -> Remedy {
+        provider.hasPrefix("webhook.")
+            ? "if that server may have them, add \(domain) to dns.\(provider).zones"
+            : """
+            if that server may have them, run `pipamctl provider add \(provider) --add-zone \
+            \(domain)`
+            """
     }
 
     /// How to give a VM a guest agent.

@@ -50,7 +50,7 @@ final class ProxmoxAPI: Sendable {
         guard call.node == nil else { return result }
         let index = current.withLock { $0 }
         // A host may answer and be of no use, as while its pve-cluster is stopped.
-        if call == .resources, case .failure = result { move(from: index, to: index + 1) }
+        if call == .resources, response.status >= 500 { move(from: index, to: index + 1) }
         let isForeign =
             switch result {
             case .failure(.malformed): response.body.first != UInt8(ascii: "{")

@@ -10,6 +10,24 @@ struct SecretOption: ParsableArguments {
     var secretFile: String?
 }
 
+/// The option that extends a DNS provider's list of zones.
+struct ZoneOption: ParsableArguments {
+    @Option(
+        name: .customLong("add-zone"), parsing: .singleValue,
+        help: ArgumentHelp(
+            "Add this domain to the provider's list of zones, if it has one; can be repeated.",
+            valueName: "domain"))
+    var added: [String] = []
+
+    mutating func validate() throws {
+        do {
+            added = try added.map(SetupQuestions.domain)
+        } catch {
+            throw ValidationError("\(error)")
+        }
+    }
+}
+
 /// The options that say which certificate of a server is trusted.
 struct TrustOptions: ParsableArguments {
     @Option(
@@ -67,10 +85,13 @@ extension Provider.Add {
 
         @OptionGroup var secret: SecretOption
         @OptionGroup var trust: TrustOptions
+        @OptionGroup var zones: ZoneOption
         @OptionGroup var options: ProviderOptions
 
         func run() async throws {
-            try await ProviderRequest(.powerDNS, at: url, secret, trust: trust).run(options)
+            var request = ProviderRequest(.powerDNS, at: url, secret, trust: trust)
+            request.addedZones = zones.added
+            try await request.run(options)
         }
     }
 
@@ -97,10 +118,12 @@ extension Provider.Add {
         var algorithm: String?
 
         @OptionGroup var secret: SecretOption
+        @OptionGroup var zones: ZoneOption
         @OptionGroup var options: ProviderOptions
 
         func run() async throws {
             var request = ProviderRequest(.dynamicUpdate, at: server, secret)
+            request.addedZones = zones.added
             request.keyName = key
             request.algorithm = algorithm
             try await request.run(options)

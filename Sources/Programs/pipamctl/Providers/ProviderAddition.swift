@@ -19,11 +19,7 @@ struct ProviderAddition {
         }
         if request.copiesAuthority, session.host.isProxmox { try await checkVersions() }
         var files = try request.files(session, isKeyFree: before.isUpdateKeyFree)
-        var forecast = try tried(files)
-        if let zones = forecast.proposedZones {
-            try files.set("zones", to: SettingsText.list(zones))
-            forecast = try tried(files)
-        }
+        let forecast = try settleZones(in: &files)
         if let obstacle = forecast.obstacle {
             let isSetUp =
                 try !session.host.isProxmox || !SetupSettings(session.host).domains.isEmpty
@@ -47,6 +43,59 @@ struct ProviderAddition {
         try await ProviderRollout(
             name: kind.rawValue, forecast: forecast, files: files, session: session
         ).run()
+    }
+
+    /// Tries the server, and fits the provider's list of zones to it. Returns the last trial.
+    private func settleZones(in files: inout ProviderFiles) throws -> ProviderForecast {
+        var forecast = try tried(files)
+        let added = try forecast.unlistedDomains.filter(isWanted)
+        if !added.isEmpty {
+            try files.list(added)
+            forecast = try tried(files)
+        }
+        if let zones = forecast.proposedZones {
+            let listed = files.texts("zones")
+            let wider = zones.filter { zone in
+                !listed.contains(zone) && listed.contains { $0.hasSuffix(".\(zone)") }
+            }
+            try session.say(
+                wider.map { "The list gets \($0), so later domains below that are written too." })
+            try files.set("zones", to: SettingsText.list(zones))
+            forecast = try tried(files)
+        }
+        if let refused = forecast.readOnlyZones, forecast.obstacle == nil, try doesWithout(refused)
+        {
+            try files.set("zones", to: SettingsText.list(refused.others))
+            forecast = try tried(files)
+        }
+        guard let refused = forecast.readOnlyZones, forecast.obstacle == nil else {
+            return forecast
+        }
+        throw ControlError.conflict(
+            refused.reason, remedy: kind.namingOptions(in: refused.remedy))
+    }
+
+    /// Whether a domain is to be added to the list. The server may be public, so `--yes` is no
+    /// answer.
+    private func isWanted(_ domain: String) throws -> Bool {
+        guard session.isAsked, request.addedZones.isEmpty else { return false }
+        return try session.questions.ask(
+            "\(kind.rawValue) does not get the names in \(domain). Write them there too", "no",
+            SetupQuestions.isYes)
+    }
+
+    /// Offers to leave out reverse zones that pipam may not change.
+    private func doesWithout(_ refused: ReadOnlyZones) throws -> Bool {
+        guard refused.others.contains(where: { !$0.hasSuffix(".arpa") }) else { return false }
+        try session.say(
+            "pipam may read \(Wording.first(refused.names)), and not update it: \(refused.reason).",
+            "It can write the forward names alone. For reverse names too, "
+                + kind.namingOptions(in: refused.remedy) + ".",
+            "Reverse zones are then listed one by one. To get all again, or a later one, run this "
+                + "with --add-zone in-addr.arpa, or with that zone.")
+        guard session.isAsked else { return true }
+        return try session.questions.ask(
+            "Do without these reverse names", "yes", SetupQuestions.isYes)
     }
 
     /// An earlier agent cannot read a CA in Proxmox's file system, and would not start with it.

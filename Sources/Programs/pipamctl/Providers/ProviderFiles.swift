@@ -52,8 +52,11 @@ struct ProviderFiles {
     }
 
     /// The value that counts for a key of the provider's section.
-    func text(_ key: String) -> String? {
-        documents.lazy.compactMap { $0.text.texts(table + [key])?.first }.first
+    func text(_ key: String) -> String? { texts(key).first }
+
+    /// The same for a list; empty if it is not set.
+    func texts(_ key: String) -> [String] {
+        documents.lazy.compactMap { $0.text.texts(table + [key]) }.first ?? []
     }
 
     /// The file that gets the new secret; `nil` if there is none.
@@ -71,6 +74,14 @@ struct ProviderFiles {
                 remedy: "set \(table.joined(separator: ".")) there, see pipam.toml(5)")
         }
         try documents[target].text.set(key, in: section ?? table, to: value)
+    }
+
+    /// Adds domains to the provider's list of zones. One without a list gets them anyway.
+    mutating func list(_ domains: [String]) throws(ControlError) {
+        let zones = texts("zones")
+        let new = domains.filter { !zones.contains($0) }
+        guard !zones.isEmpty, !new.isEmpty else { return }
+        try set("zones", to: SettingsText.list(zones + new))
     }
 
     /// Removes a key of the provider's section from every file.

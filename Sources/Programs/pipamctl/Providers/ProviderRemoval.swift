@@ -16,11 +16,14 @@ struct ProviderRemoval {
     func run(deletes: Bool?) async throws {
         let before = try await session.providers()
         let files = try await filesWithout(before)
-        let deletes = try deletes ?? askWhetherToDelete()
+        let isForgotten = try await isForgotten(before)
+        let deletes = try !isForgotten && (deletes ?? askWhetherToDelete())
         let forecast = deletes ? try await forecastDeletion() : nil
-        try session.say(
-            forecast?.forecastLines
-                ?? ["What pipam wrote to \(name) stays there, and no longer follows the guests."])
+        let staying =
+            isForgotten
+            ? "The cluster has removed \(name) already, so only this host's files change."
+            : "What pipam wrote to \(name) stays there, and no longer follows the guests."
+        try session.say(forecast?.forecastLines ?? [staying])
         try StandardStreams.emit(files.preview)
         try session.confirm(isSure: false)
         // Ending halfway would leave all providers paused.
@@ -61,6 +64,20 @@ struct ProviderRemoval {
         try files.removeProvider(secret: isSecretFree ? kind?.secret(in: files) : nil)
         try session.service.trial(.removal, files.draft(socket: session.socket))
         return files
+    }
+
+    /// Whether another host has removed the provider from the cluster, and dealt with its records.
+    private func isForgotten(_ before: ProviderListAnswer) async throws -> Bool {
+        guard let provider = before[name], provider.address == nil else { return false }
+        do throws(ControlError) {
+            _ = try await client.answer(
+                to: ProviderAPI.clean(.init(dryRun: true, provider: name, forget: true)))
+            return false
+        } catch {
+            // Any other answer comes from a leader that still has the provider or its records.
+            if case .notFound = error { return true }
+            return false
+        }
     }
 
     private func askWhetherToDelete() throws -> Bool {
@@ -133,6 +150,8 @@ struct ProviderRemoval {
         if isUnused || !session.host.isProxmox { files.deleteObsolete() }
         session.renewSpareSecrets()
         guard holders.isEmpty else {
+            // This fails as long as the leader is among them, whose own run then does it.
+            _ = try? await forget()
             return [
                 "\(name) is still in the own files of \(holders.joined(separator: ", ")); run "
                     + "pipamctl provider remove \(name) there too."

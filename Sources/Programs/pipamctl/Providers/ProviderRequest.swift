@@ -14,14 +14,16 @@ struct ProviderRequest {
     var keyName: String?
     var algorithm: String?
     var administratorTokenFile: String?
+    /// The domains to add to the provider's list of zones.
+    var addedZones: [String] = []
 
     init(
-        _ kind: ProviderKind, at address: String?, _ secret: SecretOption,
+        _ kind: ProviderKind, at address: String? = nil, _ secret: SecretOption? = nil,
         trust: TrustOptions? = nil
     ) {
         self.kind = kind
         self.address = address
-        secretFile = secret.secretFile
+        secretFile = secret?.secretFile
         self.trust = trust
     }
 
@@ -44,6 +46,7 @@ struct ProviderRequest {
             try set("cluster", to: session.host.clusterName, in: &files)
         }
         for (key, text) in values { try set(key, to: text, in: &files) }
+        try files.list(addedZones)
         if let fingerprint = trust?.fingerprint, fingerprint != files.text("fingerprint") {
             try files.forgetTrust()
             try set("fingerprint", to: fingerprint, in: &files)
@@ -135,7 +138,8 @@ struct ProviderRequest {
         if let secretFile {
             return try session.secret(in: try SecretInput.whole(secretFile), name: name)
         }
-        guard session.isAsked || session.hasTerminal && !mayKeep else {
+        // Whoever adds a zone has not come to change the secret.
+        guard session.isAsked && addedZones.isEmpty || session.hasTerminal && !mayKeep else {
             guard !mayKeep else { return nil }
             throw ControlError.invalid(
                 "there is no terminal to ask for the \(setting.title) on",

@@ -41,6 +41,9 @@ struct SettingsApproval {
         return (domainChange(in: forecast)?.text ?? "") + (isDryRun ? removals ?? "" : "")
     }
 
+    /// The providers whose lists of zones leave out setup's domain.
+    var providersWithoutDomain: [String] { forecast?.providersWithoutDomain ?? [] }
+
     /// Whether the settings would remove or rename names, even if no file changes.
     var removesNames: Bool { (forecast?.removals ?? forecast?.otherRemovals) != nil }
 

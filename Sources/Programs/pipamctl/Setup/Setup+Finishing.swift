@@ -33,6 +33,32 @@ extension Setup {
         return approval
     }
 
+    /// The providers that `--add-to-provider` names.
+    func extendedProviders() throws -> [ProviderKind] {
+        try addToProvider.map { name in
+            guard let kind = ProviderKind(rawValue: name.lowercased()),
+                [.powerDNS, .dynamicUpdate].contains(kind)
+            else { throw ValidationError("--add-to-provider takes powerdns or rfc2136.") }
+            return kind
+        }
+    }
+
+    /// Asks whether providers are to get the domain, and adds the answers to the plan. A run that
+    /// leaves the domain as it is says nothing of them.
+    func providerOffer(
+        _ approval: SettingsApproval, _ questions: SetupQuestions, domain: String,
+        for plan: inout SetupPlan
+    ) throws -> ProviderOffer {
+        let isNew = try !SetupSettings(plan.host).domains.contains(domain)
+        let isMeant = isNew || self.domain != nil || !addToProvider.isEmpty
+        var offer = ProviderOffer(
+            domain: domain, providers: isMeant ? approval.providersWithoutDomain : [],
+            given: try extendedProviders())
+        try offer.ask(questions)
+        plan.namePreview += offer.text
+        return offer
+    }
+
     /// Makes the agent use the new settings; if they are wrong, restores the files.
     func applySettings(_ plan: SetupPlan, _ service: AgentService) throws(ControlError) {
         // On other hosts, the agent founds its own cluster or joins one.

@@ -111,6 +111,13 @@ struct Setup: AsyncParsableCommand {
             """)
     var fingerprint: String?
 
+    @Option(
+        parsing: .singleValue,
+        help: ArgumentHelp(
+            "Add the domain to the zones of this provider, powerdns or rfc2136; can be repeated.",
+            valueName: "provider"))
+    var addToProvider: [String] = []
+
     @Flag(help: "Replace the existing Proxmox API token.")
     var newToken = false
 
@@ -131,6 +138,7 @@ struct Setup: AsyncParsableCommand {
 
     func validate() throws {
         _ = try options()
+        _ = try extendedProviders()
     }
 
     func run() async throws {
@@ -186,6 +194,7 @@ struct Setup: AsyncParsableCommand {
         let tags = addressTags.map { AddressTagSetup(isOn: $0, client: client) }
         plan.tagPreview = await tags?.preview() ?? ""
         let approval = await approval(for: &plan, draft(of: plan, answers, questions), client)
+        let offer = try providerOffer(approval, questions, domain: domain, for: &plan)
         guard try isWanted(plan) else { throw ExitCode.failure }
         if dryRun {
             return try StandardStreams.emit(prose: await FirewallAdvice.text(from: client))
@@ -196,6 +205,7 @@ struct Setup: AsyncParsableCommand {
             let counts = try await approval.run(agrees: isAgreed)
             guard counts else { throw CommonOptions.attention }
         }
+        guard await offer.accept(yes: yes, socket: socket) else { throw CommonOptions.attention }
         if addressTags == false { try await tags?.awaitRemoval() }
         let isBrief = isBrief(questions)
         if !isBrief || web == true || plan.settings.isPageChanged {

@@ -26,6 +26,13 @@ enum Call: Hashable, Sendable {
         }
     }
 
+    /// The zone or name that the request is about.
+    var name: DomainName {
+        switch self {
+        case .question(let name), .transfer(let name), .update(let name): name
+        }
+    }
+
     private var isUpdate: Bool {
         if case .update = self { true } else { false }
     }

@@ -14,9 +14,9 @@ struct DNSClient: Sendable {
     private let settings: DynamicUpdateSettings
     private let failures: Failures
 
-    init(_ settings: DynamicUpdateSettings) {
+    init(_ settings: DynamicUpdateSettings, failures: Failures) {
         self.settings = settings
-        failures = Failures(settings)
+        self.failures = failures
     }
 
     /// Opens a connection for `body`, which may use it until the deadline.

@@ -1,6 +1,7 @@
 import DNSWire
 import Inventory
 import Planning
+import Records
 
 /// Turns failures of a server into errors that tell the operator what to do.
 struct Failures: Sendable {
@@ -8,8 +9,14 @@ struct Failures: Sendable {
     private let place: String
     private let key: TSIGKey?
     private let keyOrigin: SecretOrigin
+    /// The server is another pipam.
+    private let isPipam: Bool
+    /// A domain that is written there, for remedies.
+    private let domain: String
 
-    init(_ settings: DynamicUpdateSettings) {
+    init(_ settings: DynamicUpdateSettings, isPipam: Bool = false) {
+        self.isPipam = isPipam
+        domain = settings.zones.first?.undotted ?? "DOMAIN"
         place = settings.place
         key = settings.key
         keyOrigin = settings.keyOrigin
@@ -94,10 +101,49 @@ struct Failures: Sendable {
         var isTransient = code == ResponseCode.serverFailure.rawValue
         // After a transient error the other zones would have to wait, too.
         if case .transfer = call { isTransient = false }
-        return ProviderError(
+        var error = ProviderError(
             isTransient ? .transient : .permanent,
             reason: "\(place) answers \(call) with \(Self.text(of: code))",
-            remedy: call.remedy(for: code))
+            remedy: pipamRemedy(for: code, to: call) ?? call.remedy(for: code))
+        if case .transfer = call {
+            error.isZoneMissing = code == ResponseCode.notAuthorized.rawValue
+        }
+        return error
+    }
+
+    /// How another pipam lets the key at a zone; `nil` for other servers and other causes.
+    private func pipamRemedy(for code: UInt16, to call: Call) -> String? {
+        guard isPipam, [.refused, .notAuthorized].contains(ResponseCode(rawValue: code)) else {
+            return nil
+        }
+        let right =
+            call.name.isReverse ? "--network \(Self.network(of: call.name))" : "--zone \(call.name)"
+        return "on the pipam there, run \(grant) \(right)"
+    }
+
+    /// Why another pipam has no zone for a reverse name, with the remedy; `nil` for other servers.
+    func pipamLacksZone(for name: DomainName) -> String? {
+        guard isPipam, name.isReverse else { return nil }
+        let network = Self.network(of: name)
+        let label = (["net"] + network.split { !$0.isHexDigit }.dropLast()).joined(separator: "-")
+        return "the pipam at \(place) has no reverse zone for \(network); there, run pipamctl "
+            + "network add \(label) \(network) --domain \(domain), and "
+            + "\(grant) --network \(network)"
+    }
+
+    private var grant: String {
+        "pipamctl key set \(key.flatMap { DomainName(wire: $0.name) }?.undotted ?? "NAME") --add"
+    }
+
+    /// The /24 or /64 network that a reverse name lies in, or the larger one that it stands for.
+    private static func network(of name: DomainName) -> String {
+        let isIPv4 = name.isAtOrBelow(.inAddrArpa)
+        let digits = name.undotted.split(separator: ".").dropLast(2).reversed()
+            .prefix(isIPv4 ? 3 : 16)
+        let padded = digits + Array(repeating: "0", count: (isIPv4 ? 4 : 32) - digits.count)
+        let groups = stride(from: 0, to: padded.count, by: 4).map { padded[$0..<$0 + 4].joined() }
+        let text = isIPv4 ? padded.joined(separator: ".") : groups.joined(separator: ":")
+        return IPAddress(text).map { "\($0)/\(digits.count * (isIPv4 ? 8 : 4))" } ?? "NETWORK"
     }
 
     /// The message for a record set whose UPDATE failed without a stated cause (such as SERVFAIL).

@@ -36,6 +36,8 @@ struct ZoneFinder: Sendable {
     private var serialTimes: [DomainName: ContinuousClock.Instant] = [:]
     /// The serials that our own updates explain.
     var watch = SerialWatch()
+    /// The server has answered as another pipam does.
+    var isPipam = false
 
     /// The names whose zone has to be asked for, sorted.
     func unknown(_ names: Set<DomainName>, now: ContinuousClock.Instant) -> [DomainName] {
@@ -109,6 +111,9 @@ struct ZoneFinder: Sendable {
 
     // MARK: Queries
 
+    /// A name in a zone that every pipam has built in, so that its answer tells what the server is.
+    static let tells = Set([DomainName("254.169.in-addr.arpa")].compactMap(\.self))
+
     /// The label counts of the smallest reverse zones that are looked for: /24 and /64 networks.
     private static let reverseLabels = (v4: 5, v6: 18)
 
@@ -158,7 +163,7 @@ struct ZoneFinder: Sendable {
             $0.type == RecordType.soa.rawValue
         }
         guard let authority, let zone = DomainName(wire: authority.owner),
-            name.isAtOrBelow(zone), !isBuiltIn(authority)
+            name.isAtOrBelow(zone), !isBuiltIn(authority), !isFromPipam(message)
         else { return .none }
         return .zone(zone)
     }
@@ -166,6 +171,16 @@ struct ZoneFinder: Sendable {
     /// The serial in an answer that names a zone.
     static func serial(in message: ServerMessage) -> UInt32? {
         (message.answers + message.authorities).first { $0.type == RecordType.soa.rawValue }?.serial
+    }
+
+    /// Whether an answer is from one of pipam's built-in empty zones, which have the SOA record of
+    /// RFC 6303 section 3 and take no updates.
+    static func isFromPipam(_ message: ServerMessage) -> Bool {
+        let contact = DomainName("nobody.invalid")?.wire ?? []
+        return (message.answers + message.authorities).contains {
+            $0.type == RecordType.soa.rawValue
+                && $0.data.starts(with: $0.owner + contact + [0, 0, 0, 1])
+        }
     }
 
     /// Whether an SOA record is from one of BIND's automatic empty zones (RFC 6303). Their SOA

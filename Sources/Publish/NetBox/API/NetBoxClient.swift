@@ -17,9 +17,7 @@ final class NetBoxClient: Sendable {
 
     static let server = ProviderServer("NetBox", section: "ipam.netbox")
 
-    private let client: HTTPClient
-    /// NetBox's base URL, without `/api/`.
-    private let place: String
+    private let connection: ProviderConnection
     private let base: String
     private let settings: NetBoxSettings
     private let latest = Mutex<NetBoxVersion?>(nil)
@@ -27,11 +25,9 @@ final class NetBoxClient: Sendable {
 
     /// Throws if the URL or the trust cannot be used.
     init(_ settings: NetBoxSettings) throws(ProviderError) {
-        let server = try Self.server.connect(
-            to: settings.baseURL, trust: settings.trust, connections: 4)
-        client = server.client
-        place = server.base
-        base = place + "/api/"
+        connection = try ProviderConnection(
+            to: Self.server, at: settings.baseURL, trust: settings.trust, connections: 4)
+        base = connection.base + "/api/"
         self.settings = settings
     }
 
@@ -59,11 +55,10 @@ final class NetBoxClient: Sendable {
             method, base + path, headers: headers, body: body?.octets,
             deadline: method == .get ? settings.readDeadline : settings.writeDeadline,
             maximumResponseOctets: 256 << 20)
-        let response = try await Self.server.send(request, through: client)
+        let response = try await connection.send(request)
         if let version = response.header("API-Version").flatMap(NetBoxVersion.init) {
             latest.withLock { $0 = version }
         }
-        try Self.server.checkPlace(of: response, from: place, path: "/api/" + path)
         return response
     }
 

@@ -225,10 +225,11 @@ package struct NetBoxAddresses: AddressServer {
             guard let row = NetBoxRow.address(value), row.mark == nil, row.vrf == vrf,
                 let place = Self.allocated(row), place.address == address
             else { return nil }
+            let description = value[NetBoxDescription.field]?.text ?? ""
+            let device = [row.fields[.dnsName] ?? "", row.fields[.interface] ?? ""]
             return UnmarkedRow(
-                place,
-                for: NetBoxDescription.holder(in: value[NetBoxDescription.field]?.text ?? ""),
-                namesDevice: row.fields[.dnsName] != "" || row.fields[.interface] != "")
+                place, for: NetBoxDescription.holder(in: description),
+                namesDevice: device != ["", ""], texts: [description] + device)
         }
     }
 

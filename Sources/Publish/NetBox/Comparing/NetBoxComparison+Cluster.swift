@@ -56,7 +56,8 @@ extension NetBoxComparison {
             if cluster.row.mark != clusterMark {
                 try checkIsFree(cluster)
                 mark(cluster, as: .adopt)
-            } else if let former = cluster.setting, former != name {
+            } else if cluster.setting != name, cluster.setting != nil || cluster.name == name {
+                let former = cluster.setting ?? ""
                 mark(cluster, as: .change, [.init(GuestMark.writtenField, from: former, to: name)])
             }
         } else {

@@ -11,9 +11,7 @@ package final class PHPIPAMClient: Sendable {
     /// How long to avoid listing all addresses after such a request failed.
     private static let listingPause = Duration.seconds(3_600)
 
-    private let client: HTTPClient
-    /// phpIPAM's base URL, without the API's path.
-    private let place: String
+    private let connection: ProviderConnection
     private let base: String
     private let deadline: Duration
     /// Gets tokens with a user's password; `nil` if the app code is the token.
@@ -26,12 +24,9 @@ package final class PHPIPAMClient: Sendable {
 
     /// Sets up the HTTP client without connecting. Throws if the URL or TLS trust is unusable.
     package init(_ settings: PHPIPAMSettings) throws(ProviderError) {
-        let server = try Self.server.connect(
-            to: settings.baseURL, trust: settings.trust, connections: 2)
-        client = server.client
-        let place = server.base
-        self.place = place
-        base = place + "/api/\(settings.app)/"
+        connection = try ProviderConnection(
+            to: Self.server, at: settings.baseURL, trust: settings.trust, connections: 2)
+        base = connection.base + "/api/\(settings.app)/"
         deadline = settings.deadline
         switch settings.access {
         case .appCode(let code):
@@ -45,8 +40,8 @@ package final class PHPIPAMClient: Sendable {
                     ("Authorization", basicCredentials(name, password)),
                     ("Content-Type", "application/json"),
                 ], body: JSONValue.object([:]).octets, deadline: deadline)
-            login = PHPIPAMLogin { [client] in
-                await Self.logIn(request, at: place, password: password.origin, through: client)
+            login = PHPIPAMLogin { [connection] in
+                await Self.logIn(request, password: password.origin, through: connection)
             }
         }
     }
@@ -104,15 +99,13 @@ package final class PHPIPAMClient: Sendable {
         let request = HTTPRequest(
             method, base + path, headers: headers, body: body.map { JSONValue.object($0).octets },
             deadline: deadline, maximumResponseOctets: 256 << 20)
-        return try await Self.answer(to: request, at: place, through: client)
+        return try await Self.answer(to: request, through: connection)
     }
 
     private static func answer(
-        to request: HTTPRequest, at place: String, through client: HTTPClient
+        to request: HTTPRequest, through connection: ProviderConnection
     ) async throws(ProviderError) -> PHPIPAMAnswer {
-        let response = try await server.send(request, through: client)
-        try server.checkPlace(
-            of: response, from: place, path: String(request.url.dropFirst(place.count)))
+        let response = try await connection.send(request)
         guard let answer = PHPIPAMAnswer(response, to: request.description) else {
             throw ProviderError(foreign: response, to: request.description)
         }
@@ -122,10 +115,10 @@ package final class PHPIPAMClient: Sendable {
     /// Logs in once, and classifies the result. Errors about the app or the API (400, 404 and 503)
     /// do not count as a wrong password.
     private static func logIn(
-        _ request: HTTPRequest, at place: String, password: SecretOrigin, through client: HTTPClient
+        _ request: HTTPRequest, password: SecretOrigin, through connection: ProviderConnection
     ) async -> PHPIPAMLogin.Outcome {
         do throws(ProviderError) {
-            let answer = try await answer(to: request, at: place, through: client)
+            let answer = try await answer(to: request, through: connection)
             if answer.isSuccess, let token = answer.data?["token"]?.text { return .token(token) }
             guard ![400, 404, 503].contains(answer.status) else {
                 return .failed(ProviderError(refusal: answer))

@@ -122,7 +122,8 @@ package struct PHPIPAMAddresses: AddressServer {
                 return UnmarkedRow(
                     AllocatedAddress(object: "\(row.id)", address: address),
                     for: PHPIPAMDescription.holder(in: row.description),
-                    namesDevice: isNamed || row.fields[.mac] != "" || row.isForOther)
+                    namesDevice: isNamed || row.fields[.mac] != "" || row.isForOther,
+                    texts: [row.description, name, row.fields[.mac] ?? ""])
             }
     }
 

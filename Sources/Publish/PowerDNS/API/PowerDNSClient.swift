@@ -11,46 +11,50 @@ struct PowerDNSClient: Sendable {
     static let maximumConnections = 4
 
     /// The server's name and section of the configuration, for errors.
-    static let server = ProviderServer("PowerDNS", section: "dns.powerdns")
+    static let server = ProviderServer(
+        "PowerDNS", section: "dns.powerdns",
+        hangUpAdvice: "that webserver-allow-from in its pdns.conf has the address of every host, "
+            + "since it hangs up on all others")
 
-    private let client: HTTPClient
+    private let connection: ProviderConnection
     private let base: String
     private let apiKey: Secret
 
     /// Throws if the URL or the trust cannot be used.
     init(_ settings: PowerDNSSettings) throws(ProviderError) {
-        let server = try Self.server.connect(
-            to: settings.baseURL, trust: settings.trust, connections: Self.maximumConnections)
-        client = server.client
-        base = "\(server.base)/api/v1/servers/\(settings.server.percentEncoded(keeping: "="))"
+        connection = try ProviderConnection(
+            to: Self.server, at: settings.baseURL, trust: settings.trust,
+            connections: Self.maximumConnections)
+        base = "\(connection.base)/api/v1/servers/\(settings.server.percentEncoded(keeping: "="))"
         apiKey = settings.apiKey
     }
 
-    /// Sends a request; any answer, whatever its status, is a success.
+    /// Sends a request; any answer but a redirection is a success.
     func send(
         _ method: HTTPRequest.Method, _ path: String, body: [UInt8]? = nil, deadline: Duration
-    ) async throws(HTTPError) -> HTTPResponse {
+    ) async throws(ProviderConnection.Failure) -> HTTPResponse {
         var headers: [HTTPRequest.Header] = [("X-API-Key", apiKey.exposed)]
         if body != nil { headers.append(("Content-Type", "application/json")) }
-        return try await client.send(
+        return try await connection.attempt(
             HTTPRequest(
                 method, base + path, headers: headers, body: body, deadline: deadline,
                 maximumResponseOctets: Self.maximumAnswerOctets))
     }
 
-    /// Sends a request and throws for any answer that is no success.
+    /// Sends a request and throws for any answer that is no success, unless its status is one of
+    /// `tolerated`.
     func demand(
-        _ method: HTTPRequest.Method, _ path: String, body: [UInt8]? = nil, deadline: Duration
+        _ method: HTTPRequest.Method, _ path: String, body: [UInt8]? = nil, deadline: Duration,
+        tolerating tolerated: Set<Int> = []
     ) async throws(ProviderError) -> HTTPResponse {
         let response: HTTPResponse
         do {
             response = try await send(method, path, body: body, deadline: deadline)
         } catch {
-            throw ProviderError(error)
+            throw error.error
         }
-        guard response.isSuccess else {
-            throw ProviderError(
-                response, to: "\(method.rawValue) \(shown(path))", key: apiKey.origin)
+        guard response.isSuccess || tolerated.contains(response.status) else {
+            throw ProviderError(response, to: "\(method.rawValue) \(shown(path))", key: apiKey)
         }
         return response
     }
@@ -72,7 +76,7 @@ struct PowerDNSClient: Sendable {
     }
 
     /// The URL of a path without its query, for messages.
-    private func shown(_ path: String) -> String { base + path.prefix { $0 != "?" } }
+    func shown(_ path: String) -> String { base + path.prefix { $0 != "?" } }
 
     /// The answers to several GETs, in order; at most `maximumConnections` are sent at a time.
     func getAll(
@@ -109,12 +113,17 @@ struct PowerDNSClient: Sendable {
         }
     }
 
-    /// What the server says of an error: `error` of a JSON object, else the body or the reason
-    /// phrase.
+    /// Whether an error is in the form of PowerDNS-Admin, which has keys of its own.
+    static func isFromAdmin(_ response: HTTPResponse) -> Bool {
+        (try? JSONValue(parsing: response.body))?["msg"] != nil
+    }
+
+    /// What the server says of an error: `error` or PowerDNS-Admin's `msg` of a JSON object, else
+    /// the body or the reason phrase.
     static func text(of response: HTTPResponse) -> String {
         // An error's body that is no JSON is plain text.
         let document = try? JSONValue(parsing: response.body)
-        let text = (document?["error"]?.text).map(ServerText.line) ?? ""
+        let text = ((document?["error"] ?? document?["msg"])?.text).map(ServerText.line) ?? ""
         return text.isEmpty ? ServerText.body(of: response) : text
     }
 }

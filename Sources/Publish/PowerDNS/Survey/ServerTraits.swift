@@ -4,6 +4,8 @@ struct ServerTraits {
     let name: String
     /// Whether disabled records are shown when a single name is read: since 5.0.
     let showsDisabled: Bool
+    /// The key may not ask about the server itself, and may see only some of its zones.
+    let isHidden: Bool
     /// Its `default-api-rectify`; `nil` if that was not read yet.
     var rectifiesByDefault: Bool?
     /// When the version was read.
@@ -15,10 +17,11 @@ struct ServerTraits {
     /// How long the traits are cached. An upgrade or changed settings are noticed after that.
     private static let lifetime: Duration = .seconds(60)
 
-    /// `version` is the API's. One that does not begin with a number counts as old.
-    init(version: String, now: ContinuousClock.Instant) {
-        name = "PowerDNS \(version.prefix(40))"
-        let major = version.split(separator: ".", maxSplits: 1).first.flatMap { Int($0) }
+    /// `version` is the API's. One that is hidden, or does not begin with a number, counts as old.
+    init(version: String?, now: ContinuousClock.Instant) {
+        name = "PowerDNS" + (version.map { " \($0.prefix(40))" } ?? "")
+        isHidden = version == nil
+        let major = version?.split(separator: ".", maxSplits: 1).first.flatMap { Int($0) }
         showsDisabled = (major ?? 0) >= Self.firstToShowDisabled
         readAt = now
     }

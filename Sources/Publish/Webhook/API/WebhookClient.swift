@@ -11,8 +11,8 @@ struct WebhookClient: Sendable {
     static let maximumAnswerOctets = 64 << 20
 
     private let server: ProviderServer
-    private let client: HTTPClient
-    private let base: String
+    private let connection: ProviderConnection
+    private var base: String { connection.base }
     private let name: String
     /// The zones that are written. A name belongs to the longest that holds it.
     var zones: [DomainName]
@@ -22,8 +22,8 @@ struct WebhookClient: Sendable {
         name = settings.name
         zones = settings.zones
         server = ProviderServer(name, section: "dns.\(name)")
-        (client, base) = try server.connect(
-            to: settings.baseURL, trust: HTTPTrust(), connections: 2)
+        connection = try ProviderConnection(
+            to: server, at: settings.baseURL, trust: HTTPTrust(), connections: 2)
     }
 
     /// Sends a request; any answer, whatever its status, is a success.
@@ -32,14 +32,10 @@ struct WebhookClient: Sendable {
     ) async throws(ProviderError) -> HTTPResponse {
         var headers: [HTTPRequest.Header] = [("Accept", Self.mediaType)]
         if body != nil { headers.append(("Content-Type", Self.mediaType)) }
-        do {
-            return try await client.send(
-                HTTPRequest(
-                    method, base + path, headers: headers, body: body?.octets, deadline: deadline,
-                    maximumResponseOctets: Self.maximumAnswerOctets))
-        } catch {
-            throw server.error(error)
-        }
+        return try await connection.send(
+            HTTPRequest(
+                method, base + path, headers: headers, body: body?.octets, deadline: deadline,
+                maximumResponseOctets: Self.maximumAnswerOctets))
     }
 
     /// The JSON document that a request returns.
@@ -72,14 +68,17 @@ struct WebhookClient: Sendable {
     func refusal(
         _ response: HTTPResponse, to method: HTTPRequest.Method, _ path: String
     ) -> ProviderError {
-        let isPassing = (500...510).contains(response.status)
+        let isPassing = (500...510).contains(response.status) || response.status == 429
+        let isProxys = response.status == 429 || WebPage(response) != nil && isPassing
+        let remedy =
+            path == "/records"
+            ? "see the provider's log, and whether its token for the DNS host is still valid"
+            : "see the provider's log"
         return ProviderError(
             isPassing ? .transient : .permanent,
             reason: "\(name) \(isPassing ? "failed" : "refuses"): \(method.rawValue) "
                 + "\(base)\(path): \(response.status) \(ServerText.body(of: response))",
-            remedy: path == "/records"
-                ? "see the provider's log, and whether its token for the DNS host is still valid"
-                : "see the provider's log")
+            remedy: isProxys ? server.remedy(forFailure: response) : remedy)
     }
 
     /// An answer that lacks the form of the protocol.

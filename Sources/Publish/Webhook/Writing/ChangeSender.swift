@@ -106,7 +106,11 @@ struct ChangeSender {
     func postUnchecked(_ changes: [RecordChange]) async throws(ProviderError) -> ProviderError? {
         let response = try await client.send(
             .post, "/records", RecordChange.document(changes), deadline: end - .now)
-        return response.isSuccess ? nil : client.refusal(response, to: .post, "/records")
+        guard !response.isSuccess else { return nil }
+        let refusal = client.refusal(response, to: .post, "/records")
+        // Too many requests say nothing about these changes.
+        guard response.status != 429 else { throw refusal }
+        return refusal
     }
 
     mutating func readRecords() async throws(ProviderError) {

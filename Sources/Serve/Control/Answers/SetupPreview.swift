@@ -12,6 +12,8 @@ package struct SetupPreview: Codable, Hashable, Sendable {
     package var isBraked = false
     /// The domain that setup's domain replaces; missing if there is none.
     package var formerDomain: FormerDomain?
+    /// The providers whose lists of zones leave out setup's domain; missing if there are none.
+    package var providersWithoutDomain: [String]?
 
     package init(arrival: Arrival) { self.arrival = arrival }
 }

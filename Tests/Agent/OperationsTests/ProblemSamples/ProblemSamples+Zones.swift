@@ -16,7 +16,7 @@ import Testing
 extension ProblemSamples {
     private static let brake = Brake.Reason.tooMany(asked: 8, entries: 11, allowed: 5)
 
-    static var providers: [Problem] {
+    static func providers() throws -> [Problem] {
         let zone = Problem.Subject.provider("powerdns", zone: "example.org.")
         return [
             .publishingPaused, .providerSilent("powerdns", seconds: 10),
@@ -39,6 +39,8 @@ extension ProblemSamples {
                 adoptableZone: nil),
             .providerDrift("powerdns", entries: ["web2.example.com. A"]),
             .providerZoneLeft("example.org.", at: "powerdns"),
+            .providerDomainUnlisted(try name("lab.example.net"), at: "powerdns", isLoss: true),
+            .providerDomainUnlisted(try name("iot.example.net"), at: "rfc2136", isLoss: false),
             .providerAbandoned("powerdns", zones: ["example.com.", "example.net."]),
             .providerNotBack("netbox"),
             .providerLacksPermission("netbox", ["dcim.view_device"]),
@@ -109,7 +111,9 @@ extension ProblemSamples {
                 key, in: try name("example.com"), updateKey: "lease",
                 data: ("192.0.2.2", "192.0.2.1"), ownTypes: [.a, .aaaa], isImportedLease: $0)
         }
-        return notes.compactMap { RefusalNote.problem([$0]) } + covered
+        let taken = Problem.updateCovered(
+            key, in: try name("example.com"), updateKey: "branch", written: "192.0.2.2", by: 101)
+        return notes.compactMap { RefusalNote.problem([$0]) } + covered + [taken]
     }
 
     static func networks() throws -> [Problem] {

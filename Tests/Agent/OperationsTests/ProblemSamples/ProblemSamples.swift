@@ -22,7 +22,7 @@ enum ProblemSamples {
     /// Sorted by code, and each as a registry has it.
     static func all() throws -> [Sample] {
         let plain = try [
-            cluster, stalls, proxmox, servers(), providers, zones(), updates(), networks(),
+            cluster, stalls, proxmox, servers(), providers(), zones(), updates(), networks(),
             records(),
         ]
         let samples = try plain.joined().map { Sample(problem: $0) } + guests()

@@ -35,16 +35,11 @@ def a_zone_is_created_approved_and_given_up(lab):
     wait('the new zone is written', lambda: server.addresses('shop', OTHER))
     configure_and_approve(lab, {'mapping': {OTHER: None}})
     problem = lab.see('provider_zone_left')
-    problem.type('pipam clean --provider powerdns', lab.follower)
-    assert not server.addresses('shop', OTHER)
-    take_out(lab)
-    problem.type('pipam clean --provider powerdns --forget', lab.follower)
-    lab.proxmox.configure(server.SETTINGS)
-    problem.type('pipamctl publish resume', lab.follower)
-    wait('the zones wait', lambda: shown(lab.leader, 'provider_zone_unapproved'))
-    problem.type('pipamctl plan apply', lab.follower)
+    options = f'--provider powerdns --zone {OTHER}'
+    assert 'shop' in problem.type(f'pipamctl plan show {options}', lab.follower)
+    problem.type(f'pipamctl plan apply {options}', lab.follower)
     problem.ends()
-    wait('the other zone is written again', lambda: server.addresses('web1'))
+    assert not server.addresses('shop', OTHER) and server.addresses('web1')
     lab.proxmox.destroy(120)
 
 
@@ -114,15 +109,24 @@ def an_address_of_another_machine_is_removed(lab):
 
 
 @case('provider_drift', slow=True)
-def a_removed_record_is_written_again(lab):
+def a_removed_record_is_written_again_and_a_restored_one_is_reported(lab):
     lab.proxmox.configure({'drift_check_interval': 60})
     server = PowerDNS.of(lab)
+    lab.proxmox.add_container(lab.follower, 122, 'old', '10.0.5.22')
+    wait('PowerDNS has the guest', lambda: server.addresses('old'))
+    saved = [rrset | {'changetype': 'REPLACE'}
+             for rrset in server.call('GET', f'/{DOMAIN}.')['rrsets']
+             if rrset['name'].startswith('old.')]
+    lab.proxmox.set(122, hostname='new')
+    wait('the guest is renamed', lambda: not server.addresses('old'))
+    server.call('PATCH', f'/{DOMAIN}.', {'rrsets': saved})
     server.set('web2')
     problem = lab.see('provider_drift')
-    assert 'web2' in problem.type('pipamctl plan show', lab.follower)
+    wait('what was missing is back', lambda: server.addresses('web2') == ['10.0.5.2'])
+    assert 'old' in problem.type('pipamctl plan show', lab.follower)
     problem.type('pipam reconcile', lab.follower)
     problem.ends()
-    assert server.addresses('web2') == ['10.0.5.2']
+    assert not server.addresses('old')
 
 
 @case('provider_brake')
@@ -147,7 +151,8 @@ def a_former_provider_is_cleaned_and_forgotten(lab):
     assert server.addresses('web1')
     problem.says('put [dns.powerdns] back')
     PowerDNS.of(lab)
-    problem.type('pipam clean --provider powerdns', lab.follower)
+    asked = problem.type('pipam clean --provider powerdns', lab.follower)
+    assert asked.index('web1') < asked.index('Delete these?'), asked
     take_out(lab)
     problem.type('pipamctl publish resume', lab.follower)
     problem.type('pipam clean --provider powerdns --forget', lab.follower)

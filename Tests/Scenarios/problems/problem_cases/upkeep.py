@@ -46,18 +46,14 @@ def rows_that_netbox_refuses_keep_no_others(lab):
     assert lost in netbox.addresses()
 
 
-@case('provider_drift', bare=True, slow=True)
+@case(slow=True)
 def a_zone_that_was_made_anew_is_filled(lab):
-    mail, server = Mailbox(lab).begin(), PowerDNS.of(lab)
+    server = PowerDNS.of(lab)
     server.call('DELETE', f'/{DOMAIN}.')
     server.call('POST', '', {'name': f'{DOMAIN}.', 'kind': 'Native', 'rrsets': [{
         'name': f'{DOMAIN}.', 'type': 'SOA', 'ttl': 300,
         'records': [{'content': f'ns.{DOMAIN}. admin.{DOMAIN}. 2100000000 1 1 1 1'}]}]})
-    problem = lab.see('provider_drift')
-    mail.expect('web1', 'pipam reconcile')
-    problem.type('pipam reconcile', lab.follower)
-    problem.ends()
-    assert server.addresses('web1') == ['10.0.5.1']
+    wait('it is filled', lambda: server.addresses('web1') == ['10.0.5.1'], 150)
 
 
 @case('provider_failing', bare=True, slow=True)

@@ -1,5 +1,6 @@
 import Inventory
 import Problems
+import Records
 import ResolverSetup
 import TerminalText
 
@@ -57,19 +58,30 @@ extension Problem {
         return Problem(.providersDiffer, .host(host), "host \(message)", message: message)
     }
 
-    /// The problem that a provider still has pipam's records in a zone that it no longer gets.
+    /// The problem that a provider's zone has pipam's records of an earlier domain or network.
+    static func providerZoneLeft(_ zone: String, at provider: String) -> Problem {
+        let subject = Subject.provider(provider, zone: zone)
+        let state = "still has pipam's records of a domain or network that it no longer gets"
+        return Problem(
+            .providerZoneLeft, subject, "\(subject.phrase) \(state)", message: state,
+            remedies: [
+                .cleanFormerZone(DomainName(zone)?.undotted ?? zone, at: provider), .listFormerZone,
+            ])
+    }
+
+    /// The problem that a provider's list of zones leaves out a domain.
     ///
-    /// - Parameter isOurs: pipam still has names there, so the provider's own list leaves the zone
-    ///   out.
-    static func providerZoneLeft(_ zone: String, at provider: String, isOurs: Bool = false)
+    /// - Parameter isLoss: see `UnlistedDomain.isLoss`.
+    static func providerDomainUnlisted(_ domain: DomainName, at provider: String, isLoss: Bool)
         -> Problem
     {
-        let subject = Subject.provider(provider, zone: zone)
-        let key = isOurs ? "dns.\(provider).zones" : "dns.zones"
-        let state = "no longer in \(key), but pipam's records are still there"
+        let cause = "since dns.\(provider).zones leaves it out"
         return Problem(
-            .providerZoneLeft, subject, "\(subject.phrase) is \(state)", message: state,
-            remedies: ["add it to \(key) again", .cleanFormerZone(at: provider)])
+            isLoss ? .providerZoneBlocked : .providerDomainUnlisted,
+            .provider(provider, zone: "\(domain)"),
+            "provider \(provider) does not get the names in \(domain: domain), \(cause)",
+            message: "its names are not written, \(cause)",
+            remedies: [.listDomain(domain.undotted, at: provider)])
     }
 
     static func providerNotBack(_ name: String) -> Problem {

@@ -166,6 +166,20 @@ extension Problem {
             remedies: ["to publish the key's address, run \(chain: removals)", other])
     }
 
+    /// The notice that a guest has taken a name that another pipam wrote for one of its guests.
+    static func updateCovered(
+        _ key: RecordSetKey, in zone: DomainName, updateKey: String, written: String,
+        by vmid: UInt32
+    ) -> Problem {
+        Problem(
+            .updateCovered, .zone("\(zone)"),
+            """
+            guest \(vmid) has taken the name \(domain: key.owner), which the pipam with the key \
+            \(updateKey) wrote for \(written)
+            """,
+            remedies: ["rename guest \(vmid), or the guest of the other pipam"])
+    }
+
     /// The beginning of a command that changes the entry at an address.
     private static func edit(_ address: ScopedAddress) -> ShellCommand {
         "pipamctl address set \(words: address.arguments)"
