@@ -142,8 +142,8 @@ extension Address {
                 OpenWrt, MikroTik, Kea and ISC dhcpd, Markdown tables, .xlsx workbooks, and CSV, \
                 also as phpIPAM and NetBox export it. A device's further names become its aliases, \
                 and names at a guest's or host's address become records. A row with an entry's \
-                name and MAC address moves it. Nothing is removed, and each address that is left \
-                out is listed. On a terminal it shows what would change, and asks.
+                name and MAC address moves it. Nothing is removed, and whatever is left out is \
+                listed. On a terminal it shows what would change, and asks.
                 """)
 
         @OptionGroup var common: CommonOptions
@@ -162,16 +162,27 @@ extension Address {
 
         /// Reads the file. Throws if it is larger than the agent takes.
         private func content() throws(ControlError) -> [UInt8] {
-            let limit = EntryRequest.maximumFileOctets
-            let refusal = ControlError.tooLarge(
-                "\(file) is longer than \(limit) bytes",
-                remedy: """
-                    import a list in parts; download a config.xml again without the data of its \
-                    graphs: tick "Do not backup RRD data" in OPNsense, "Skip RRD data" in pfSense
-                    """)
-            let text = try ZoneFileReader.read(file, ifTooLarge: refusal)
-            guard text.count <= limit else { throw refusal }
+            let text = try ZoneFileReader.read(
+                file, ifTooLarge: tooLarge(isXML: file.hasSuffix(".xml")))
+            guard text.count <= EntryRequest.maximumFileOctets else {
+                let start = text.prefix(1_024)
+                let tags = ["<opnsense", "<pfsense", "BEGIN config.xml"]
+                throw tooLarge(isXML: tags.contains { start.contains($0.utf8) })
+            }
             return text
+        }
+
+        /// - Parameter isXML: the file seems to be the config.xml of a firewall.
+        private func tooLarge(isXML: Bool) -> ControlError {
+            let firewall = """
+                download it again without the data of its graphs: tick "Do not backup RRD data" in \
+                OPNsense, "Skip RRD data" in pfSense
+                """
+            return .tooLarge(
+                "\(file) is larger than \(EntryRequest.maximumFileOctets >> 20) MiB "
+                    + "(\(EntryRequest.maximumFileOctets) bytes), the limit of address import",
+                remedy: isXML
+                    ? firewall : "split the file, and import its parts one after the other")
         }
     }
 

@@ -67,10 +67,12 @@ function columnRoles() {
 async function preview(content, roles) {
   if (!content.size) throw new Failure(400, { error: 'paste some rows, or choose a file' });
   if (content.size > MOST_BYTES) {
-    const remedy =
-      'import a list in parts; download a config.xml again without the data of its graphs: ' +
-      'tick “Do not backup RRD data” in OPNsense, “Skip RRD data” in pfSense';
-    throw new Failure(413, { error: 'that is more than 4 MiB', remedy });
+    const start = await content.slice(0, 1024).text();
+    const remedy = /<opnsense|<pfsense|BEGIN config\.xml/.test(start)
+      ? 'download it again without the data of its graphs: ' +
+        'tick “Do not backup RRD data” in OPNsense, “Skip RRD data” in pfSense'
+      : 'split it, and import its parts one after the other';
+    throw new Failure(413, { error: 'that is more than 4 MiB, the limit of an import', remedy });
   }
   // A copy, so that what is imported is what was shown.
   const copy = new Blob([await content.arrayBuffer()]);
