@@ -75,8 +75,11 @@ package struct DocumentError: Error, Equatable {
     package let line: Int
     /// What is wrong there, as a phrase to follow a colon.
     package let reason: String
+    /// Whether the document exceeds a limit, and may well be valid.
+    package let isLimit: Bool
 
-    package init(line: Int, reason: String) {
+    package init(line: Int, reason: String, isLimit: Bool = false) {
+        self.isLimit = isLimit
         self.line = line
         self.reason = reason
     }

@@ -170,7 +170,8 @@ private struct TreeBuilder: ~Copyable {
         aliasCount += 1
         guard aliasCount <= YAMLDocument.maximumAliases else {
             throw DocumentError(
-                line: line, reason: "more than \(YAMLDocument.maximumAliases) aliases (*name)")
+                line: line, reason: "more than \(YAMLDocument.maximumAliases) aliases (*name)",
+                isLimit: true)
         }
         guard let subtree = anchors[anchor] else {
             throw DocumentError(
@@ -188,12 +189,14 @@ private struct TreeBuilder: ~Copyable {
     ) throws(DocumentError) {
         nodeCount += count
         guard nodeCount <= maximumNodes else {
-            throw DocumentError(line: line, reason: "more than \(maximumNodes) values")
+            throw DocumentError(
+                line: line, reason: "more than \(maximumNodes) values", isLimit: true)
         }
         guard depth <= YAMLDocument.maximumDepth else {
             throw DocumentError(
                 line: line,
-                reason: "lists and tables nested more than \(YAMLDocument.maximumDepth) deep")
+                reason: "lists and tables nested more than \(YAMLDocument.maximumDepth) deep",
+                isLimit: true)
         }
     }
 }

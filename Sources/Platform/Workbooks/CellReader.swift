@@ -7,7 +7,9 @@ final class CellReader {
     private let isUncalculated: Bool
     private var rowsWithoutResult: [Int] = []
     private var strings: [String] = []
-    private var rows: [(number: Int, cells: [String])] = []
+    private var rows: [Workbook.Row] = []
+    /// The position in `rows` of each row's number.
+    private var places: [Int: Int] = [:]
     /// The number of the current row.
     private var number = 0
     private var cells: [String] = []
@@ -49,6 +51,7 @@ final class CellReader {
         sheet.rows = rows
         sheet.rowsWithoutResult = rowsWithoutResult
         rows = []
+        places = [:]
         rowsWithoutResult = []
         number = 0
         return sheet
@@ -68,6 +71,7 @@ final class CellReader {
             number = attributes["r"].flatMap { UInt32($0) }.map { Int($0) } ?? number + 1
             cells = []
             column = -1
+        case "mergeCell": merge(attributes["ref"] ?? "")
         case "si": text = ""
         case "f": hasFormula = true
         case "rPh": isPhonetic = true
@@ -86,7 +90,9 @@ final class CellReader {
             }
             text += mayHaveEscape ? part.split(separator: "_x000D_").joined() : part
         case "row":
-            if !cells.isEmpty { rows.append((number, cells)) }
+            guard !cells.isEmpty else { return }
+            places[number] = rows.count
+            rows.append(Workbook.Row(number: number, cells: cells))
             cells = []
         case "si":
             octetsLeft -= Self.cellOctets
@@ -125,6 +131,30 @@ final class CellReader {
         guard octetsLeft >= 0 else { return }
         cells += repeatElement("", count: missing)
         cells[column] = value
+    }
+
+    /// Adds a merged cell, such as "B2:C5", to its rows. One without a cell of its own is passed
+    /// over, since the row above it shows all that it does.
+    private func merge(_ reference: String) {
+        let corners = reference.split(separator: ":").compactMap { corner in
+            Int(corner.drop(while: \.isLetter)).map {
+                (row: $0, column: Self.column(String(corner)))
+            }
+        }
+        guard corners.count == 2, let start = places[corners[0].row],
+            rows[start].cells.indices.contains(corners[0].column),
+            corners[0].column <= corners[1].column
+        else { return }
+        let columns = corners[0].column..<corners[1].column + 1
+        let text = rows[start].cells[columns.lowerBound]
+        for place in start..<rows.count {
+            let number = rows[place].number
+            guard !text.isEmpty, octetsLeft >= 0, number >= corners[0].row, number <= corners[1].row
+            else { return }
+            octetsLeft -= text.utf8.count + MemoryLayout<Workbook.MergedCell>.size
+            rows[place].merged.append(
+                .init(columns: columns, rowsAbove: number - corners[0].row, text: text))
+        }
     }
 
     /// The column of a reference such as "AB12", counted from 0.

@@ -3,12 +3,30 @@ import XMLReading
 /// The cells of an .xlsx file (ECMA-376), as a spreadsheet shows them. A formula counts with its
 /// stored result.
 package struct Workbook: Sendable {
+    /// A row that has a cell of its own.
+    package struct Row: Sendable {
+        /// The number that a spreadsheet shows.
+        package let number: Int
+        /// The text of a merged cell stands only at its top left.
+        package let cells: [String]
+        /// The merged cells that cover a part of the row.
+        package internal(set) var merged: [MergedCell] = []
+    }
+
+    /// A cell that spans several rows or columns, as one of its rows sees it.
+    package struct MergedCell: Sendable {
+        /// Counted from 0.
+        package var columns: Range<Int>
+        /// How far above the row it begins.
+        package let rowsAbove: Int
+        package let text: String
+    }
+
     /// One tab of a workbook.
     package struct Sheet: Sendable {
         package let name: String
         package let isHidden: Bool
-        /// The rows that are not empty, with the numbers that a spreadsheet shows.
-        package var rows: [(number: Int, cells: [String])] = []
+        package var rows: [Row] = []
         /// The numbers of the rows in which a formula has no stored result, and so counts as empty.
         package internal(set) var rowsWithoutResult: [Int] = []
     }
@@ -18,8 +36,11 @@ package struct Workbook: Sendable {
         /// It is no whole ZIP archive, or one of something else.
         case noWorkbook
         case damaged(part: String)
-        /// It exceeds `limitOctets` or `sheetLimit`.
+        /// It exceeds `limitOctets`.
         case tooLarge
+        /// It exceeds `sheetLimit`.
+        case tooManySheets
+        case tooDeep(part: String, limit: Int)
     }
 
     package var sheets: [Sheet] = []
@@ -79,8 +100,12 @@ extension ZipArchive {
     fileprivate mutating func read(_ part: String, _ handle: @escaping (XMLReader.Event) -> Void)
         throws(Workbook.Failure)
     {
-        guard let octets = try file(part), XMLReader.read(octets, handle: handle) else {
-            throw .damaged(part: part)
+        guard let octets = try file(part) else { throw .damaged(part: part) }
+        do throws(XMLReader.Mistake) {
+            try XMLReader.readWithLines(octets) { event, _ in handle(event) }
+        } catch {
+            throw error.isTooDeep
+                ? .tooDeep(part: part, limit: XMLReader.depthLimit) : .damaged(part: part)
         }
     }
 
@@ -94,7 +119,7 @@ extension ZipArchive {
         try read(part) {
             if case .start(name, let all) = $0, found.count <= limit { found.append(value(all)) }
         }
-        guard found.count <= limit else { throw .tooLarge }
+        guard found.count <= limit else { throw .tooManySheets }
         return found
     }
 }

@@ -31,14 +31,18 @@ package final class XMLReader {
     package struct Mistake: Error {
         /// Where reading stopped; the first line is 1.
         package let line: Int
+        /// Whether it exceeds `depthLimit`.
+        package var isTooDeep = false
     }
 
     private let parser: XML_Parser
     private let handle: (Event, _ line: Int) -> Void
     private var text: [UInt8] = []
     private var depth = 0
+    private var isTooDeep = false
 
-    private static let depthLimit = 64
+    /// How deep elements may be nested.
+    package static let depthLimit = 64
 
     private var line: Int { Int(clamping: XML_GetCurrentLineNumber(parser)) }
 
@@ -47,7 +51,10 @@ package final class XMLReader {
         (try? readWithLines(octets) { event, _ in handle(event) }) != nil
     }
 
-    static func readWithLines(_ octets: [UInt8], handle: @escaping (Event, _ line: Int) -> Void)
+    /// Passes each tag to `handle` with its line, the first of which is 1.
+    package static func readWithLines(
+        _ octets: [UInt8], handle: @escaping (Event, _ line: Int) -> Void
+    )
         throws(Mistake)
     {
         guard let count = Int32(exactly: octets.count), let parser = XML_ParserCreate(nil) else {
@@ -65,7 +72,9 @@ package final class XMLReader {
         let status = octets.withUnsafeBytes {
             XML_Parse(parser, $0.baseAddress?.assumingMemoryBound(to: CChar.self), count, 1)
         }
-        guard status == XML_STATUS_OK else { throw Mistake(line: reader.line) }
+        guard status == XML_STATUS_OK else {
+            throw Mistake(line: reader.line, isTooDeep: reader.isTooDeep)
+        }
     }
 
     private init(_ parser: XML_Parser, handle: @escaping (Event, Int) -> Void) {
@@ -84,7 +93,8 @@ package final class XMLReader {
         _ name: UnsafePointer<CChar>?, _ pairs: UnsafeMutablePointer<UnsafePointer<CChar>?>?
     ) {
         depth += 1
-        guard depth <= Self.depthLimit, let name, let pairs else { return stop() }
+        isTooDeep = depth > Self.depthLimit
+        guard !isTooDeep, let name, let pairs else { return stop() }
         text.removeAll(keepingCapacity: true)
         handle(.start(Self.localName(name), Attributes(pairs: pairs)), line)
     }

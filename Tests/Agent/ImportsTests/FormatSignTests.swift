@@ -91,6 +91,71 @@ import Testing
         #expect(error?.problem.hasSuffix("a program that pipam does not read") == true)
     }
 
+    @Test(
+        arguments: [
+            "I note each name, IP, and the room.", "IP, name and room are below",
+            "Kept are name; address; room", "Keep the name | IP | room in step",
+            "Note the  IP  first",
+        ],
+        [
+            "# Plan\n\nSENTENCE\n\n```\nHOSTS\n```\n\n```sh\nssh pi \"\nping 10.0.0.9\n\"\n```",
+            "```text\nHOSTS\n```\n\nSENTENCE\n\n\"Ask me first",
+            "SENTENCE\n10.0.0.9 is the old router.\nSee 10.0.0.8 for more\n~~~\nHOSTS\n~~~",
+            "SENTENCE\n\n```\nHOSTS\n```\n```\nping 10.0.0.9\n```\n```\nnameserver 10.0.0.8\n```",
+            "SENTENCE\n\nHOSTS\n\n\"Ask me first",
+        ])
+    func aSentenceIsNoHeader(sentence: String, notes: String) throws {
+        let text = notes.replacing("SENTENCE", with: sentence)
+            .replacing("HOSTS", with: "10.0.0.2 nas # hall, left, top\n10.0.0.3 tv films")
+        #expect(try read(text) == ["10.0.0.2 nas", "10.0.0.3 tv films"])
+        guard notes.contains("```") else { return }
+        let zone = try ZoneFileContent(Array(text.utf8), apex: DomainName("a.test"), ttlSeconds: 1)
+        #expect(zone.sets.count == 3 && !zone.isBroken)
+    }
+
+    @Test(arguments: [
+        "For each one I note the name, IP, and room.\n10.0.0.2,nas\n10.0.0.3,tv",
+        "IP;Name\n10.0.0.2;nas\n\nFor each one I note the name, IP, and room.\n10.0.0.3;tv",
+        "IP,Name\n10.0.0.2,nas\n\nFor each one I note the name, IP, and room.\n10.0.0.3,tv",
+        "Name,IP,Note\nmoved from 10.0.0.9\nnas,10.0.0.2\ntv,10.0.0.3",
+        "Plan\n```csv\nIP,Name\n10.0.0.2,nas\n10.0.0.3,tv\n```\n```sh\n\"\n```",
+        "IP,Name,Note\n10.0.0.2,nas,\"run\n```\nls\n```\n\"\n10.0.0.3,tv",
+        "Plan\n```\nnas 10.0.0.2\n```\n- tv: 10.0.0.3\n- Reboot 10.0.0.9 afterwards",
+        "Name,What the box is good for,IP\nLAN 10.0.0.0/24\nnas,,10.0.0.2\ntv,,10.0.0.3",
+        """
+        We keep the name, IP, and room.
+        The router is 10.0.0.1, the switch 10.0.0.9, both in the cellar.
+
+            10.0.0.2 nas
+            10.0.0.3 tv
+
+        Note: 10.0.0.8 is gone
+        """,
+    ])
+    func aTableMayStandAmidProse(text: String) throws {
+        #expect(try read(text) == ["10.0.0.2 nas", "10.0.0.3 tv"])
+    }
+
+    @Test(arguments: [
+        "Name,IP\n\"nas,10.0.0.2", "IP,Name,Note\n10.0.0.2,nas,\"big\n10.0.0.3,tv,",
+        "IP;Name\n10.0.0.2;\"nas\nand more\nand more", "IP,Name\n\"nas\n10.0.0.3,tv",
+    ])
+    func anOpenQuoteInCSVIsRefused(text: String) {
+        let error = #expect(throws: ControlError.self) { try read(text) }
+        #expect(error?.problem == "line 2: a quote is not closed")
+    }
+
+    @Test(arguments: [
+        ("{\"a\": " + String(repeating: "[", count: 40), "nested more than 32 deep"),
+        ("{\"Dhcp4\": " + String(repeating: "[", count: 40), "nested more than 32 deep"),
+        ("a: &x 10.0.0.2\nb:\n" + String(repeating: "- *x\n", count: 17), "more than 16 aliases"),
+        ("<pfsense>" + String(repeating: "<a>", count: 70), "nested more than 64 deep"),
+    ])
+    func aRefusalNamesTheLimit(text: String, limit: String) throws {
+        let error = try #require(throws: ControlError.self) { try read(text) }
+        #expect(error.problem.contains(limit) && !error.problem.contains("mistake"))
+    }
+
     @Test(arguments: [("", "lan", 1), ("lan", "", 1), ("lan", "lan", 1), ("lan", "dmz", 2)])
     func aServerThatIsOffGivesWay(off: String, live: String, count: Int) throws {
         let text = """

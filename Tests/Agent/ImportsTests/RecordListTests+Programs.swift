@@ -258,7 +258,8 @@ extension RecordListTests {
         ),
     ])
     func listsOfHosts(text: String, wanted: [String]) throws {
-        try expect(Set(wanted), in: text, remarksAt: text.contains("disabled") ? [3, 4] : [])
+        let listed = text.contains("disabled") ? [3, 4] : text.contains("d;Server;") ? [4] : []
+        try expect(Set(wanted), in: text, remarksAt: listed)
     }
 
     @Test func aWholeNetworkIsNoHost() throws {

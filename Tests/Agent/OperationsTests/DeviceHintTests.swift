@@ -86,6 +86,6 @@ import Testing
         let entries = await agent.control.store.read(\.ownEntries).sorted {
             $0.address < $1.address
         }
-        #expect(entries.map(\.note) == ["mine", "b", "listed"])
+        #expect(entries.map(\.note) == ["mine", "b", "listed; c"])
     }
 }

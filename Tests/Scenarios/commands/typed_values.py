@@ -74,6 +74,14 @@ def large_files(node: Node) -> None:
     for size in (5 << 20, 33 << 20):
         file.write_text(f"<pfsense><rrddata>{'A' * size}</rrddata></pfsense>")
         node.ctl("address", "import", str(file), refused="Skip RRD data")
+    file = node.directory / "list"
+    for text, words in (
+        ("IP,Name\n" + "10.0.5.9,nas\n" * 400_000, "larger than 4 MiB"),
+        ("[\n" + "0," * 2_000_000 + "0]", "YAML: more than 2000000 values"),
+    ):
+        file.write_text(text)
+        refusal = said(node.pipamctl("address", "import", str(file), refused=words))
+        assert "RRD" not in refusal, refusal
 
 
 def main() -> None:

@@ -7,6 +7,7 @@ PIPAM_PROGRAMS names the folder of the programs.
 import csv
 import html
 import io
+import random
 import zipfile
 
 from operator_edits import run, says
@@ -47,6 +48,11 @@ def rows(*lines: str) -> str:
     return "".join(f"<row>{''.join(map(cell.format, line.split(',')))}</row>" for line in lines)
 
 
+def merged(*ranges: str) -> str:
+    cells = "".join(f'<mergeCell ref="{one}"/>' for one in ranges)
+    return f"<mergeCells>{cells}</mergeCells>"
+
+
 def archive(files: dict[str, str]) -> bytes:
     content = io.BytesIO()
     with zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as packed:
@@ -68,7 +74,9 @@ def workbook(strings: str = STRINGS, prologue: str = "", **sheets: str) -> bytes
         "xl/strings.xml": f"{prologue}<sst>{strings}</sst>",
     }
     for name, text in sheets.items():
-        files[f"xl/{name}.xml"] = f"<worksheet><sheetData>{text}</sheetData></worksheet>"
+        cells, tag, rest = text.partition("<mergeCells>")
+        data = f"<sheetData>{cells}</sheetData>{tag}{rest}"
+        files[f"xl/{name}.xml"] = f"<worksheet>{data}</worksheet>"
     return archive(files)
 
 
@@ -108,6 +116,46 @@ def reads_what_is_shown(node: Node) -> None:
     check("the cells", [one["note"] or one["name"] for one in entries], [*shown, "old.lab.example"])
 
 
+def reads_merged_cells(node: Node) -> None:
+    file = node.directory / "merged.xlsx"
+    table = rows(
+        "Plan", "IP,Service,Notes,Rack", ",,,top", "Cellar",
+        "10.0.5.50,files,left", "fd00::50", "10.0.5.51,tv", ",radio,,low",
+    )  # fmt: skip
+    table += merged("A1:D1", "A2:A3", "B2:B3", "C2:C3", "A4:D4", "B5:B6", "C5:D7", "A7:A8")
+    file.write_bytes(workbook(LAN=table))
+    said = run(node, "address", "import", file)
+    says(said, "Service=name", 'line 4: "Cellar" is left out', "with aliases: 10.0.5.51")
+    check("a title that reaches down is no row", "line 3" in said, False)
+    export = run(node, "address", "export")
+    says(export, "10.0.5.50,files.lab.example,,left,", "tv.lab.example,,left,used,radio.lab")
+    run(node, "undo")
+
+
+def merged_cells_count_in_each_row(node: Node, seed: int) -> None:
+    """Each cell has its own word, which each row that shows it has to store or list."""
+    chance, file = random.Random(seed), node.directory / "words.xlsx"
+    grid = [[f"10.0.5.{60 + row}", *(f"q{row}{one}z" for one in "bcde")] for row in range(12)]
+    shown, ranges, top = [list(row) for row in grid], [], 0
+    while top < len(grid):
+        below = range(top, min(len(grid), top + chance.randint(1, 4)))
+        left = chance.randint(1, 4)
+        columns = range(left, chance.randint(left, 4) + 1)
+        for row in below:
+            for column in columns:
+                shown[row][column] = shown[top][left]
+                grid[row][column] = shown[top][left] if (row, column) == (top, left) else ""
+        ranges.append(f"{'ABCDE'[left]}{top + 2}:{'ABCDE'[columns[-1]]}{below[-1] + 2}")
+        top = below.stop
+    table = rows("IP,Name,Notes,Location,descr", *map(",".join, grid)) + merged(*ranges)
+    file.write_bytes(workbook(LAN=table))
+    run(node, "address", "import", file)
+    entries = {line.split(",")[0]: line for line in run(node, "address", "export").splitlines()}
+    for address, *words in shown:
+        says(entries[address], *words)
+    run(node, "undo")
+
+
 def refuses(node: Node) -> None:
     whole, shared = workbook(LAN=LAN), '<row><c t="s"><v>0</v></c></row>'
     many = (f"10.1.{n >> 8}.{n & 255},h{n}.lab.example" for n in range(60_000))
@@ -117,6 +165,9 @@ def refuses(node: Node) -> None:
         (workbook(LAN=" " * (33 << 20)), "32 MiB"),
         (workbook(f"<si><t>{'a' * 30_000}</t></si>", LAN=shared * 2_000), "32 MiB"),
         (workbook(LAN='<row><c r="XFD1"><v>1</v></c></row>' * 200), "32 MiB"),
+        (workbook(**{f"S{number}": "" for number in range(257)}), "more than 256 sheets"),
+        (workbook(LAN="<a>" * 70), "nested more than 64 deep"),
+        (workbook(LAN=rows("a" * 9_000, *"b" * 5_000) + merged("A1:A9999")), "32 MiB"),
         (workbook(prologue='<!DOCTYPE sst [<!ENTITY a "b">]>', LAN=LAN), "damaged"),
         (workbook("", LAN=shared), "damaged"),
         (workbook(LAN="<row>"), "damaged"),
@@ -134,6 +185,9 @@ def main() -> None:
         node = lab.nodes[0]
         wait("the guest", lambda: "proxy.lab.example" in node.ctl("guest", "list"))
         reads(node)
+        reads_merged_cells(node)
+        for seed in range(4):
+            merged_cells_count_in_each_row(node, seed)
         reads_what_is_shown(node)
         refuses(node)
 

@@ -38,13 +38,29 @@ extension HostList {
                 "the file has no column of addresses",
                 remedy: "give its columns titles such as address, name, mac and note")
         }
+        adoptRecords()
+        reportUnread()
+        try checkSize()
+    }
+
+    /// Lists what the hosts' entries do not get as it is written. A text that many rows have, such
+    /// as a status, is listed once.
+    mutating func reportUnread() {
         for host in hosts {
             for text in host.phrases.map(ListReport.quoted) {
                 report.keepInNote(text, line: host.line, since: "it is not a host name")
             }
+            guard host.isDisabled else { continue }
+            report.add(
+                "the row is marked as disabled, which only zone import follows", line: host.line,
+                kind: .disabled)
         }
-        adoptRecords()
-        try checkSize()
+        var seen = Set<String>()
+        for item in unread where seen.insert(item.text).inserted {
+            let column = item.role.map { " (column role: \($0.rawValue))" } ?? ""
+            report.leaveOut(
+                text: item.text, line: item.line, since: "an entry has no place for it\(column)")
+        }
     }
 
     /// The hosts in the settings of another program; `nil` if the file may be a plain list.
@@ -55,6 +71,7 @@ extension HostList {
         do {
             read = try ProgramSettings(octets, format)
         } catch {
+            if case .tooLarge = error { throw error }
             // As a plain list, AdGuard Home's rewrites would name each host "answer".
             guard RecordList.lines(of: octets).contains(where: { $0.contains(" answer: ") }) else {
                 return nil
@@ -107,6 +124,9 @@ extension HostList {
     /// Makes hosts of A and AAAA records, and further names of the CNAMEs that lead to them.
     private mutating func adoptRecords() {
         guard !records.isEmpty else { return }
+        unread += records.flatMap { record in
+            record.unread.map { UnreadText(line: record.line, text: $0) }
+        }
         var others: [ListedRecord] = []
         for record in records {
             if let address = IPAddress(record.data),
@@ -130,16 +150,18 @@ extension HostList {
                 let address = record.domainName.flatMap({ IPAddress(reverseName: $0) }),
                 addresses?.contains(address) == true
             {
+                unread += record.descriptions.map { UnreadText(line: record.line, text: $0) }
                 continue
             }
             let isAlias = ["", "CNAME"].contains(record.type.uppercased())
             guard isAlias, let name = record.domainName, let addresses else {
                 if isAlias { looseAliases.append((record.name, record.data)) }
                 report.leaveOut(
-                    ListReport.quoted("\(record.name) \(record.type)"), line: record.line,
+                    text: "\(record.name) \(record.type)", line: record.line,
                     since:
                         "it leads to no address in the file; "
-                        + "pipamctl zone import --merge --zone ZONE reads it")
+                        + "pipamctl zone import --merge --zone ZONE reads it",
+                    with: [record.data] + record.descriptions)
                 continue
             }
             named[name] = addresses
@@ -179,5 +201,11 @@ extension ListedHost {
             line: record.line, addresses: addresses,
             names: [CellText.oneLine(record.name)].filter { !$0.isEmpty },
             mac: CellText.oneLine(record.mac), note: record.note, spareNote: record.spareNote)
+        if record.isGuessed { guessedNames = names }
     }
+}
+
+extension ListedRecord {
+    /// What it says about its device.
+    fileprivate var descriptions: [String] { [mac, note, spareNote].filter { !$0.isEmpty } }
 }

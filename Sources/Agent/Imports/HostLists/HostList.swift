@@ -19,6 +19,8 @@ package struct HostList: Sendable {
     private(set) var unnamed: [ListedHost] = []
     /// The rows that have a record type.
     var records: [ListedRecord] = []
+    /// What only `address import` lists.
+    var unread: [UnreadText] = []
     /// The CNAME records that `address import` leaves out, since their targets are not in the list.
     package internal(set) var looseAliases: [(name: String, target: String)] = []
     /// Errors, such as a mistyped address, that make both `address import` and `zone import` fail.
@@ -27,9 +29,9 @@ package struct HostList: Sendable {
     /// the zone would otherwise lose them.
     private(set) var doubts: [ZoneText.Remark] = []
     /// Whether some table has a header row, and a column of addresses or record data.
-    private(set) var hasHeader = false
+    var hasHeader = false
     /// Whether some table seems to hold DNS records, but no title identifies its type column.
-    private(set) var hasUnreadRecords = false
+    var hasUnreadRecords = false
     /// Whether the file is Markdown or a workbook, in which unrelated content is expected.
     private(set) var isDocument = false
 
@@ -65,6 +67,7 @@ package struct HostList: Sendable {
             let word = String(name.prefix { $0 != " " })
             if CellText.isName(word), name.hasPrefix("\(word) ("), name.hasSuffix(")") {
                 hosts[index].names.append(word)
+                hosts[index].guessedNames.append(word)
             }
         }
     }
@@ -77,7 +80,7 @@ package struct HostList: Sendable {
     }
 
     /// Reports each of these lines as left out if it has an address and is not accounted for yet.
-    private mutating func leaveOut(_ lines: [(line: Int, address: String?)], since reason: String) {
+    mutating func leaveOut(_ lines: [(line: Int, address: String?)], since reason: String) {
         let known = Set(
             hosts.map(\.line) + records.map(\.line) + mistakes.map(\.line) + report.lines)
         for case (let line, let address?) in lines where !known.contains(line) {
@@ -102,7 +105,7 @@ package struct HostList: Sendable {
         var offset = 0
         for sheet in workbook.sheets {
             report.sheets.append((CellText.oneLine(String(sheet.name.prefix(64))), offset))
-            sheets.append(sheet.rows.map { Table.Row(line: offset + $0.number, cells: $0.cells) })
+            sheets.append(sheet.rows.map { Table.Row($0, offset: offset) })
             offset += ((sheet.rows.map(\.number) + sheet.rowsWithoutResult).max() ?? 0) + 1
         }
         try read(sheets.flatMap(Table.all), &choices)
@@ -127,14 +130,13 @@ package struct HostList: Sendable {
             isDocument = true
             try read(markdown.tables, &choices)
             for (number, text) in markdown.prose { readProse(text, number: number) }
+        } else if let notes = MarkdownNotes(lines) {
+            isDocument = true
+            try read(notes.tables, &choices)
+            for (number, text) in notes.hostLines { read(text, number: number) }
+            reason = "the line is not clearly an address with its names"
         } else if let text = DelimitedText(lines) ?? DelimitedText(aligned: lines) {
-            try read(Table.all(in: text.rows), &choices)
-            if let line = text.openQuoteLine {
-                mistakes.append(
-                    (line, "a quote is not closed", "write \"\" for a quote inside a field"))
-            }
-            // A row may have several lines.
-            leaveOut(text.rows.map { ($0.line, $0.address) }, since: reason)
+            try read([text], &choices)
             unread = unread.filter { $0.1.hasPrefix(";") }
         } else {
             for (number, text) in unread { read(text, number: number) }
@@ -142,6 +144,18 @@ package struct HostList: Sendable {
         }
         leaveOut(unread.map { ($0, AddressCell.firstAddress(in: $1)) }, since: reason)
         findRanges(in: zip(1..., lines).lazy.map { ($0, [$1]) })
+    }
+
+    private mutating func read(_ texts: [DelimitedText], _ choices: inout ColumnChoices)
+        throws(ControlError)
+    {
+        try read(texts.flatMap { Table.all(in: $0.rows) }, &choices)
+        for line in texts.compactMap(\.openQuoteLine) {
+            mistakes.append(
+                (line, "a quote is not closed", "write \"\" for a quote inside a field"))
+        }
+        // A row may have several lines.
+        leaveOut(texts.flatMap(\.rows).map { ($0.line, $0.address) }, since: "it is in no table")
     }
 
     // MARK: Lines
@@ -155,8 +169,12 @@ package struct HostList: Sendable {
         if text.hasPrefix("|"), let remark = RecordDocument.remark(onRule: text) {
             report.add(remark, line: number, kind: .filteringRule)
         }
-        if let line { add(line.host, at: [line.address]) }
-        if line?.isRegular != true {
+        if let line {
+            add(line.host, at: [line.address], with: line.host.texts)
+        } else if HostsLine.lacksAddress(text) {
+            report.leaveOut(text: text, line: number, since: "it has no valid IP address")
+        }
+        if line?.isRegular != true, !isDocument {
             let reason = "expected an address and a name, such as: 192.0.2.1 nas"
             doubts.append(ZoneText.Remark(line: number, reason: reason))
         }
@@ -166,135 +184,91 @@ package struct HostList: Sendable {
     /// since a sentence may begin with an address too.
     private mutating func readProse(_ text: String, number: Int) {
         guard HostsLine.beginsWithAddress(text), let line = HostsLine(text, number: number),
-            line.isRegular, AddressCell.isBare(line.address),
-            line.host.names.count == 1
-                || line.host.names.prefix(2).contains(where: { $0.dropLast().contains(".") })
+            line.isUnmistakable
         else { return }
-        add(line.host, at: [line.address])
+        add(line.host, at: [line.address], with: line.host.texts)
     }
 
-    // MARK: Tables
-
-    private mutating func read(_ tables: [Table], _ choices: inout ColumnChoices)
-        throws(ControlError)
-    {
-        if let wide = tables.first(where: { $0.width > TableColumns.limit }) {
-            throw .tooLarge(
-                "\(report.place(of: wide.line)): the table has more than "
-                    + "\(TableColumns.limit) columns",
-                remedy: "remove those that pipam does not need")
-        }
-        for (number, table) in zip(1..., tables.flatMap(\.parts)) {
-            let columns = TableColumns(
-                table, chosen: choices.roles(in: table, number: number), isDocument: isDocument)
-            guard columns.hasContent || table.rows.contains(where: { $0.address != nil }) else {
-                continue
-            }
-            hasHeader = hasHeader || columns.hasContent && !table.titles.isEmpty
-            hasUnreadRecords = hasUnreadRecords || columns.hasUnreadTypes
-            describe(table, number: number, columns)
-            for row in table.rows { read(row, columns) }
-        }
-        leaveOut(
-            tables.flatMap(\.rows).map { ($0.line, $0.address) },
-            since: "it is in no column with the role address")
-    }
-
-    private mutating func describe(_ table: Table, number: Int, _ columns: TableColumns) {
-        guard report.tables.count < ImportedTable.listed, !table.rows.isEmpty else { return }
-        let header = Table.Row(line: table.line, cells: table.titles)
-        let shown = columns.titles.indices.filter { !header[$0].isEmpty || !columns.isEmpty($0) }
-        let all = shown.map { index in
-            ImportedTable.Column(
-                id: "\(number).\(index + 1)",
-                title: CellText.oneLine(String(header[index].prefix(64))),
-                role: columns.roles[index] ?? .unused)
-        }
-        report.tables.append(ImportedTable(place: report.place(of: table.line), columns: all))
-    }
-
-    private mutating func read(_ row: Table.Row, _ columns: TableColumns) {
-        if !isDocument, row[0].hasPrefix("#"), [.address, .name].contains(columns.roles[0]) {
-            if let address = row.address {
-                report.leaveOut(address, line: row.line, since: "the line is a comment")
-            }
-        } else if let read = RecordRow(row, columns) {
-            records += read.records
-            if let warning = read.warning { report.add(warning, line: row.line) }
-        } else {
-            let length = columns.prefixLengths.map { row[$0] } ?? ""
-            let cells = columns.contents.map { row[$0] }.map {
-                AddressCell.isNetwork($0 + length) ? $0 + length : $0
-            }
-            let filled = cells.filter {
-                !CellText.isBlank($0, isUsed: true) || CellText.isError($0)
-            }
-            var host = ListedHost(row, columns)
-            // A named row with a wrong address refuses the file. A fallback never causes that.
-            if !columns.fallbacks.isEmpty,
-                !host.names.isEmpty || filled.allSatisfy(AddressCell.isHost)
-            {
-                host.readFallbacks(row, columns)
-            }
-            add(host, at: filled.map { address(in: $0, line: row.line) })
-            for (column, cell) in row.cells.enumerated() where CellText.isError(cell) {
-                guard ![.unused, .address].contains(columns.roles[column] ?? .unused) else {
-                    continue
-                }
-                report.add(
-                    "\(cell) is not read, since it is the error of a formula", line: row.line)
-            }
-        }
-    }
-
-    /// Returns the cell's text, restoring the dots if a spreadsheet turned its address into a
-    /// number.
-    private mutating func address(in cell: String, line: Int) -> String {
-        guard let address = NumberedAddress(cell)?.address else { return cell }
-        report.add("the number \(cell) is read as \(address)", line: line)
-        return "\(address)"
-    }
+    // MARK: Hosts
 
     /// Adds a host with the addresses in these cells, and reports those that it cannot use.
-    private mutating func add(_ host: ListedHost, at cells: [String]) {
+    ///
+    /// - Parameter texts: what is left out with the host.
+    /// - Returns: whether the host is added or listed; `false` if no cell has an address.
+    @discardableResult
+    mutating func add(
+        _ host: ListedHost, at cells: [String], with texts: @autoclosure () -> [String]
+    )
+        -> Bool
+    {
+        guard host.isUsed else { return leaveOut(unused: host, at: cells, with: texts()) }
         var host = host
         let line = host.line
-        for text in cells {
-            let cell = AddressCell(text)
-            var quoted: String { ListReport.quoted(text) }
-            if !host.isUsed {
-                if host.secondName != nil {
-                    host.addresses = cell.hosts
-                    unnamed.append(host)
-                }
-                guard let address = AddressCell.firstAddress(in: text) else { continue }
-                report.leaveOut(address, line: line, since: "it has no name, MAC address or note")
-            } else if cell.isMistyped {
-                mistakes.append(
-                    (line, "\(quoted) is not an IP address", "correct it; nothing was imported"))
+        let read = cells.map(AddressCell.init)
+        host.addresses = read.flatMap(\.hosts).filter { !NamingLine.isLocal($0) }
+        let lost = host.addresses.isEmpty ? texts() : []
+        for (text, cell) in zip(cells, read) {
+            if cell.isMistyped {
+                let problem = "\(ListReport.quoted(text)) is not an IP address"
+                mistakes.append((line, problem, "correct it; nothing was imported"))
             } else if cell.hosts.isEmpty {
-                let cause =
-                    NumberedAddress(text).map { _ in ", since \(NumberedAddress.cause)" } ?? ""
-                report.add(
-                    "\(quoted) is not the address of one host, and is left out\(cause)", line: line)
-                guard !isDocument, !host.names.isEmpty, !host.isDisabled, !host.lacksSecondName
-                else { continue }
-                doubts.append(
-                    .init(
-                        line: line,
-                        reason: "\(quoted) is not an IPv4 address or IPv6 address\(cause)"))
+                leaveOut(noAddress: text, of: host, with: lost)
             } else {
-                for word in cell.skipped.map(ListReport.quoted) {
-                    report.leaveOut(word, line: line, since: "it is no plain address of the host")
+                for word in cell.skipped {
+                    report.leaveOut(
+                        text: word, line: line, since: "it is no plain address of the host")
                 }
                 for local in cell.hosts.filter(NamingLine.isLocal) {
                     report.leaveOut(
-                        "\(local)", line: line, since: "other computers cannot reach it")
+                        "\(local)", line: line, since: "other computers cannot reach it", with: lost
+                    )
                 }
-                host.addresses += cell.hosts.filter { !NamingLine.isLocal($0) }
+                if !cell.remarks.isEmpty {
+                    unread.append(.init(line: line, text: cell.remarks.joined(separator: " ")))
+                }
             }
         }
-        if host.isUsed, !host.addresses.isEmpty { hosts.append(host) }
+        if !host.addresses.isEmpty { hosts.append(host) }
+        return !cells.isEmpty
+    }
+
+    /// Lists the addresses of a row that says nothing else; `false` if it has none.
+    private mutating func leaveOut(
+        unused host: ListedHost, at cells: [String], with texts: [String]
+    )
+        -> Bool
+    {
+        var host = host
+        var isListed = false
+        for text in cells {
+            if host.secondName != nil {
+                host.addresses = AddressCell(text).hosts
+                unnamed.append(host)
+            }
+            guard let address = AddressCell.firstAddress(in: text) else { continue }
+            let words = AddressCell(text).remarks.joined(separator: " ")
+            report.leaveOut(
+                address, line: host.line, since: "it has no name, MAC address or note",
+                with: [words] + texts)
+            isListed = true
+        }
+        return isListed
+    }
+
+    /// Lists what stands in the place of a host's address, such as a range or "DHCP".
+    private mutating func leaveOut(
+        noAddress text: String, of host: ListedHost, with texts: [String]
+    ) {
+        let quoted = ListReport.quoted(text)
+        let cause = NumberedAddress(text).map { _ in ", since \(NumberedAddress.cause)" } ?? ""
+        report.add(
+            "\(quoted) is not the address of one host, and is left out\(cause)", line: host.line,
+            with: texts)
+        guard !isDocument, !host.names.isEmpty, !host.isDisabled, !host.lacksSecondName else {
+            return
+        }
+        let reason = "\(quoted) is not an IPv4 address or IPv6 address\(cause)"
+        doubts.append(.init(line: host.line, reason: reason))
     }
 }
 
@@ -316,10 +290,13 @@ extension Workbook {
                     "the workbook is damaged in \(ListReport.quoted(part))", remedy: remedy)
             case .tooLarge:
                 throw .tooLarge(
-                    """
-                    the workbook unpacks to more than \(limitOctets >> 20) MiB, or has more than \
-                    \(sheetLimit) sheets
-                    """, remedy: remedy)
+                    "the workbook unpacks to more than \(limitOctets >> 20) MiB", remedy: remedy)
+            case .tooManySheets:
+                throw .tooLarge("the workbook has more than \(sheetLimit) sheets", remedy: remedy)
+            case .tooDeep(let part, let limit):
+                throw .tooLarge(
+                    "the workbook has elements nested more than \(limit) deep in "
+                        + ListReport.quoted(part), remedy: remedy)
             }
         }
     }

@@ -50,11 +50,26 @@ struct HostsLine {
             .filter { !CellText.isBlank($0) }.joined(separator: "; ")
     }
 
+    /// Whether it cannot be a sentence that begins with an address.
+    var isUnmistakable: Bool {
+        isRegular && AddressCell.isBare(address)
+            && (host.names.count == 1
+                || host.names.prefix(2).contains { $0.dropLast().contains(".") })
+    }
+
+    /// Whether a line is about a host, but has only a mistyped address or a MAC address.
+    static func lacksAddress(_ line: String) -> Bool {
+        AddressCell.firstAddress(in: line) == nil
+            && line.split { $0.isWhitespace || $0 == "," }.map(String.init).contains {
+                AddressCell.looksLikeAddress($0) || CellText.looksLikeMAC($0)
+            }
+    }
+
     private static func withoutMarkup(_ word: String) -> String {
         (word.hasPrefix("*.") ? "*" : "") + word.filter { !":*`".contains($0) }
     }
 
-    private static func isDash(_ word: String) -> Bool { word.allSatisfy("-–—=:>→".contains) }
+    static func isDash(_ word: String) -> Bool { word.allSatisfy("-–—=:>→".contains) }
 
     static func isComment(_ line: String) -> Bool {
         let text = line.drop(while: \.isWhitespace)

@@ -5,6 +5,7 @@ package struct ListReport: Sendable {
     /// A category of remarks. `summary` collapses many remarks of one category into one line.
     package enum Kind: Hashable, Sendable {
         case leftOut(reason: String)
+        case textLeftOut(reason: String)
         case keptInNote(reason: String)
         case disabled, unreadLine, otherDomain
         /// AdGuard Home's rules, and its rewrites that let another server's answer pass.
@@ -15,6 +16,8 @@ package struct ListReport: Sendable {
         let line: Int
         let text: String
         var kind: Kind?
+        /// The other texts of the row or lease that is left out.
+        var contents: [String] = []
 
         /// Why an address is left out; `nil` for other remarks.
         var reason: String? { if case .leftOut(let reason) = kind { reason } else { nil } }
@@ -29,17 +32,34 @@ package struct ListReport: Sendable {
     static let remarkLimit = 1_000
     /// From this many lines in a row that are left out for one reason, they share a remark.
     private static let runLength = 6
-    /// The most characters of the user's text that a remark quotes.
-    private static let quoteLimit = 255
+    /// The most characters of one text that a remark quotes: enough for the longest note.
+    private static let quoteLimit = EntryRequest.maximumNoteOctets
+    /// The most texts that a remark quotes beside its subject.
+    private static let contentLimit = 500
 
-    /// Adds a remark about a line.
-    package mutating func add(_ text: String, line: Int, kind: Kind? = nil) {
-        remarks.append(Remark(line: line, text: text, kind: kind))
+    /// Adds a remark about a line. `contents` are the texts that are left out with its subject.
+    package mutating func add(
+        _ text: String, line: Int, kind: Kind? = nil, with contents: [String] = []
+    ) {
+        remarks.append(Remark(line: line, text: text, kind: kind, contents: contents))
     }
 
     /// Records that an address is not imported. `reason` follows "since".
-    package mutating func leaveOut(_ address: String, line: Int, since reason: String) {
-        add("\(address) is left out, since \(reason)", line: line, kind: .leftOut(reason: reason))
+    package mutating func leaveOut(
+        _ address: String, line: Int, since reason: String, with contents: [String] = []
+    ) {
+        add(
+            "\(address) is left out, since \(reason)", line: line, kind: .leftOut(reason: reason),
+            with: contents)
+    }
+
+    /// Records that a text other than an address is not imported.
+    package mutating func leaveOut(
+        text: String, line: Int, since reason: String, with contents: [String] = []
+    ) {
+        add(
+            "\(Self.quoted(text)) is left out, since \(reason)", line: line,
+            kind: .textLeftOut(reason: reason), with: contents)
     }
 
     /// Records that a text which was meant as a name only goes into its entry's note.
@@ -61,7 +81,18 @@ package struct ListReport: Sendable {
 
     /// Text from the imported file as a remark shows it: quoted, truncated and on one line.
     package static func quoted(_ text: String) -> String {
-        "\"\(CellText.oneLine(String(text.unicodeScalars.prefix(quoteLimit))))\""
+        let start = String(text.unicodeScalars.prefix(quoteLimit))
+        return "\"\(CellText.oneLine(start))\(start.utf8.count < text.utf8.count ? "…" : "")\""
+    }
+
+    /// The end of a remark that quotes what is left out with its subject; empty if nothing is.
+    static func ending(with contents: some Sequence<String>, subject: String = "it") -> String {
+        var seen: Set = [""]
+        let texts = contents.filter { seen.insert($0).inserted }
+        guard !texts.isEmpty else { return "" }
+        let shown = texts.prefix(contentLimit).map(quoted).joined(separator: ", ")
+        let rest = texts.count - contentLimit
+        return "; the file gives \(subject) \(shown)" + (rest > 0 ? " and \(rest) more" : "")
     }
 
     /// The remarks in the order of the file, each with its place.
@@ -77,7 +108,8 @@ package struct ListReport: Sendable {
                 return remark
             }
             guard seen.insert(kind).inserted else { return nil }
-            return Remark(line: remark.line, text: "\(remark.text) (\(count) like this in all)")
+            let text = remark.text + Self.ending(with: remark.contents)
+            return Remark(line: remark.line, text: "\(text) (\(count) like this in all)")
         }
         return short.listed.count < listed.count ? short.warnings : nil
     }
@@ -101,18 +133,24 @@ package struct ListReport: Sendable {
     var listed: [(line: Int, text: String)] {
         var listed: [(line: Int, text: String)] = []
         var rest = remarks.sorted { $0.line < $1.line }[...]
+        var previous: Remark?
         while let first = rest.first, listed.count < Self.remarkLimit {
             let run = zip(rest, first.line...).prefix {
                 $0.reason != nil && $0.reason == first.reason && $0.line == $1
             }
             if let reason = first.reason, run.count >= Self.runLength {
                 let last = row(of: first.line) + run.count - 1
-                listed.append(
-                    (first.line, "each address up to line \(last) is left out, since \(reason)"))
+                let ending = Self.ending(with: run.flatMap(\.0.contents), subject: "them")
+                let text = "each address up to line \(last) is left out, since \(reason)"
+                listed.append((first.line, text + ending))
                 rest.removeFirst(run.count)
             } else {
-                listed.append((first.line, rest.removeFirst().text))
+                // A row with many addresses has the same texts for each.
+                let isRepeat = previous?.line == first.line && previous?.contents == first.contents
+                let ending = isRepeat ? "" : Self.ending(with: first.contents)
+                listed.append((first.line, rest.removeFirst().text + ending))
             }
+            previous = first
         }
         return listed + rest.prefix(1).map { ($0.line, "and \(rest.count) more like these") }
     }

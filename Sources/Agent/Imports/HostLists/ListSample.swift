@@ -23,7 +23,9 @@ package struct ListSample {
             oneIn = workbook.sheets.reduce(0) { $0 + $1.rows.count } / Self.rowCount
             guard oneIn >= Self.leastOneIn else { return nil }
             for place in workbook.sheets.indices {
-                workbook.sheets[place].rows.removeAll { !takes($0.cells) }
+                workbook.sheets[place].rows.removeAll {
+                    !takes($0.cells + $0.merged.filter { $0.rowsAbove > 0 }.map(\.text))
+                }
             }
             var choices = try ColumnChoices(columns)
             guard (try? list.read(workbook, &choices)) != nil else { return nil }

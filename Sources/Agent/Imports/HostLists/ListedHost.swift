@@ -8,9 +8,16 @@ package struct ListedHost: Sendable {
     /// The host's names as written, the main one first. That may be free text, like "Living room
     /// TV".
     package var names: [String] = []
+    /// Those of `names` that stand in for a missing host name, such as the label of a block in
+    /// dhcpd.conf.
+    package var substituteNames: [String] = []
+    /// Those of `names` that pipam has made up, as from a lease's comment.
+    package var guessedNames: [String] = []
+    /// The texts that were taken out of `names`, since the name belongs to another device.
+    package var refusedNames: [String] = []
     package var mac = ""
     package var note = ""
-    /// A description that becomes the note only of a device that has none.
+    /// A description that joins the list's notes, but never replaces the note of an entry.
     package var spareNote = ""
     package var link: String?
     package var routingDomain: String?
@@ -33,6 +40,14 @@ package struct ListedHost: Sendable {
     package var interfaceMAC: MACAddress? {
         MACAddress(mac).flatMap { $0.isMulticast || $0.bits == 0 ? nil : $0 }
     }
+
+    /// All that the list says about the host but its addresses, for a remark that leaves it out.
+    package var texts: [String] {
+        names + [mac, note, spareNote, shownLink]
+    }
+
+    /// `link` without a password, for a remark.
+    package var shownLink: String { CellText.withoutLogin(link ?? "") }
 
     var isUsed: Bool {
         !names.isEmpty || !mac.isEmpty || !note.isEmpty || !spareNote.isEmpty || link != nil
@@ -67,13 +82,14 @@ extension ListedHost {
                 phrases.append(CellText.oneLine(row[column]))
             }
         }
+        if own.isEmpty, !main.isEmpty { substituteNames = Array(names.prefix(1)) }
         readSecondName(row, columns, besides: main, in: texts(.domain).first ?? "")
         var seen = Set(main.prefix(1).map { CellText.oneLine(row[$0]) })
         note = (phrases + texts(.note) + texts(.mac).dropFirst())
             .filter { seen.insert($0).inserted }.joined(separator: "; ")
     }
 
-    /// Reads the fallback columns, which give a name or note only to a row that has none.
+    /// Reads the fallback columns: a spare note, and a name for a row that has none.
     mutating func readFallbacks(_ row: Table.Row, _ columns: TableColumns) {
         let texts = columns.fallbacks.mapValues { CellText.oneLine(row[$0]) }.filter {
             !CellText.isBlank($0.value)

@@ -49,6 +49,11 @@ enum UnknownSettings {
             remedy: remedy)
     }
 
+    /// Whether the host's name is more likely the keyword of a setting.
+    static func isKeyword(naming host: ListedHost) -> Bool {
+        keywords.contains(word(of: host)) || likely.contains(word(of: host))
+    }
+
     /// The letters and digits of the host's first name.
     private static func word(of host: ListedHost) -> String {
         (host.names.first ?? "").lowercased().filter { $0.isLetter || $0.isNumber }

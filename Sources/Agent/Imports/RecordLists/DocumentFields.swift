@@ -31,6 +31,25 @@ struct DocumentFields {
         text(keys).map { $0.hasSuffix(".0") ? String($0.dropLast(2)) : $0 }
     }
 
+    /// The names of the record's device under keys that can mean nothing else.
+    var hostNames: [String] { ["dnsname", "fqdn", "host", "hostname"].compactMap { text([$0]) } }
+
+    /// The descriptions of the record's device.
+    var notes: [String] {
+        [
+            "comment", "comments", "description", "descr", "note", "notes", "remark", "remarks",
+            "location", "room",
+        ]
+        .compactMap { text([$0]) }
+    }
+
+    /// The MAC addresses of the record's device, as they are written.
+    var macs: [String] {
+        ["hwaddress", "mac", "macaddress", "hwaddr"].compactMap { text([$0]) }.filter {
+            !$0.isEmpty
+        }
+    }
+
     /// The record is switched off.
     var isDisabled: Bool {
         text(["disabled", "isdisabled"]).flatMap { Bool(listed: $0) } == true

@@ -24,8 +24,12 @@ struct ListedRecord: Equatable {
     /// The device's MAC address. Like the notes, it is used only by `address import`.
     var mac = ""
     var note = ""
-    /// A description that becomes the note only of a device that has none.
+    /// See `ListedHost.spareNote`.
     var spareNote = ""
+    /// Whether `name` is made of a comment.
+    var isGuessed = false
+    /// What the file says about the device beyond these fields, which `address import` lists.
+    var unread: [String] = []
 
     /// Parses the name, type, TTL and data into a record of the zone.
     ///

@@ -1,6 +1,7 @@
 import Documents
 import Inventory
 import Records
+import ZoneFiles
 import Zones
 
 /// A line that names a host in the settings of Pi-hole, Unbound or dnsmasq.
@@ -17,6 +18,8 @@ struct NamingLine {
     private(set) var redirectedZone: DomainName?
     /// Whether the line is a comment or a server option, whose addresses are not hosts to import.
     private(set) var isAboutServer = false
+    /// The line's text, if it is of a kind that names a host.
+    private var hostText: String?
     /// The line number, counted from 1.
     let number: Int
 
@@ -33,6 +36,7 @@ struct NamingLine {
             for address in AddressCell(read.address).hosts {
                 addHost(address, names: read.host.names)
             }
+            describeHost(in: line, macs: [read.host.mac], note: read.host.note)
             return
         }
         let setting = Self.withoutComment(line)
@@ -48,6 +52,43 @@ struct NamingLine {
             if words.last == "redirect" { redirectedZone = DomainName(Self.unquoted(words[0])) }
         default: if setting[place] == "=" { addSetting(key, value) }
         }
+        // Without an address, dnsmasq's "address=/ads.example/" blocks a name.
+        let words = Self.parts(value).flatMap { $0.split(separator: "/") }.map(String.init)
+        guard
+            !records.isEmpty || ["dhcp-host", "host-record", "local-data"].contains(key)
+                || key == "address" && words.contains(where: AddressCell.looksLikeAddress)
+        else { return }
+        let comment = line.dropFirst(setting.count).drop { $0 == "#" || $0.isWhitespace }
+        let macs = key == "dhcp-host" ? words.filter(Self.isMAC) : []
+        let valid = macs.filter { MACAddress($0) != nil }
+        describeHost(
+            in: line, macs: valid + macs.filter { !valid.contains($0) }, note: String(comment))
+    }
+
+    /// The remark on a line that was meant to name a host, and yields no record.
+    var omission: ZoneText.Remark? {
+        guard let hostText, records.isEmpty else { return nil }
+        let reason =
+            AddressCell.firstAddress(in: hostText).map {
+                "\($0) is left out, since the line names no host that pipam reads"
+                    + ListReport.ending(with: [hostText])
+            } ?? "\(ListReport.quoted(hostText)) is left out, since it has no usable IP address"
+        return ZoneText.Remark(line: number, reason: reason)
+    }
+
+    private mutating func describeHost(in line: String, macs: [String], note: String) {
+        hostText = line
+        let spareNote = CellText.note(of: [note] + macs.dropFirst())
+        for index in records.indices {
+            records[index].mac = macs.first ?? ""
+            records[index].spareNote = spareNote
+        }
+    }
+
+    /// Whether a word was meant as a MAC address. dnsmasq also accepts dashes in one.
+    private static func isMAC(_ word: String) -> Bool {
+        let isDashed = word.count { !$0.isHexDigit && $0 != "-" } < 3
+        return CellText.looksLikeMAC(isDashed ? word.replacing("-", with: ":") : word)
     }
 
     /// Removes a comment. Within a word and between quotes, "#" begins none.
@@ -176,14 +217,16 @@ extension NamingLine {
     /// Parses `dhcp-host=00:00:5e:00:53:01,set:media,nas,192.168.1.10,24h`, whose name dnsmasq also
     /// serves in DNS. The fields are recognised by their form, as dnsmasq does.
     private mutating func addReservation(_ words: [String]) {
-        let name = words.first { word in
-            !word.contains(":") && !["*", "infinite"].contains(word) && IPAddress(word) == nil
+        let rest = words.filter { word in
+            let isOption = ["id:", "set:", "tag:", "net:"].contains(where: word.hasPrefix)
+            return !isOption && !Self.isMAC(word) && !["*", "infinite"].contains(word)
                 && WrittenNumber.seconds(word, limit: .max) == nil
         }
+        let name = rest.first { !$0.contains(":") && !AddressCell.looksLikeAddress($0) }
         guard let name, !words.contains("ignore") else { return }
-        for address in words.compactMap({ IPAddress($0) }) { addHost(address, names: [name]) }
-        let mac = words.first { MACAddress($0) != nil } ?? words.first(where: CellText.looksLikeMAC)
-        for index in records.indices { records[index].mac = mac ?? "" }
+        for address in rest.compactMap({ IPAddress($0) }) { addHost(address, names: [name]) }
+        guard !records.isEmpty else { return }
+        records[0].unread = rest.filter { $0 != name && IPAddress($0).map(Self.isLocal) != false }
     }
 
     /// The backslash escapes in quoted text. Any other backslash is literal.

@@ -9,6 +9,11 @@ struct OpenWrtSettings {
         let type: String
         var options: [String: [String]] = [:]
 
+        var note: String {
+            CellText.note(
+                of: ["tag", "comment", "description"].map { self[$0].joined(separator: " ") })
+        }
+
         /// The items of a list, or the words of an option.
         subscript(name: String) -> [String] {
             (options[name] ?? []).flatMap {
@@ -22,6 +27,8 @@ struct OpenWrtSettings {
     private(set) var namelessLeases: [ListedRecord] = []
     /// The hosts that are left out.
     private(set) var warnings: [ZoneText.Remark] = []
+    /// The other lines that name nothing, which only `address import` lists.
+    private(set) var omissions: [ZoneText.Remark] = []
     private(set) var pools: [DHCPPool] = []
 
     private static let hostTypes = ["host", "domain", "hostrecord"]
@@ -36,20 +43,23 @@ struct OpenWrtSettings {
         pools = sections.filter { $0.type == "dhcp" }.compactMap(Self.pool)
         let servers = sections.filter { $0.type == "dnsmasq" }
         for server in servers {
-            records += server["address"].flatMap {
-                NamingLine("address=\($0)", number: server.line).records
-            }
+            let lines = server["address"].map { NamingLine("address=\($0)", number: server.line) }
+            records += lines.flatMap(\.records)
+            omissions += lines.compactMap(\.omission)
         }
         // A host's short name also answers in the router's domain.
         let names = Set(records.map(\.name))
         let domain = ".\(servers.first?["domain"].first ?? "lan")"
         for section in sections where section.type == "cname" {
-            guard let target = section["target"].first else { continue }
+            guard let target = section["target"].first else {
+                leaveOut(section["cname"], of: section, since: "it has no target")
+                continue
+            }
             let short = target.hasSuffix(domain) ? String(target.dropLast(domain.count)) : target
             records += section["cname"].map {
                 ListedRecord(
                     line: section.line, name: $0, type: "CNAME",
-                    data: names.contains(short) ? short : target)
+                    data: names.contains(short) ? short : target, spareNote: section.note)
             }
         }
     }
@@ -82,17 +92,14 @@ struct OpenWrtSettings {
             !addresses.isEmpty
             && addresses.allSatisfy { IPAddress($0).map(NamingLine.isLocal) == false }
         guard isUsable, !isDisabled else {
-            let subject = ListReport.quoted((names + addresses + macs).joined(separator: " "))
             let reason = isDisabled ? "it is disabled" : "it has no usable IP address"
-            return warnings.append(
-                ZoneText.Remark(
-                    line: section.line, reason: "\(subject) is left out, since \(reason)"))
+            return leaveOut(names + addresses + macs, of: section, since: reason)
         }
         for address in addresses {
             var record = ListedRecord(
                 line: section.line, name: "", data: address, mac: macs.first ?? "",
                 note: CellText.oneLine(macs.dropFirst().joined(separator: "; ")),
-                spareNote: CellText.oneLine(section["tag"].joined(separator: " ")))
+                spareNote: section.note)
             if names.isEmpty { namelessLeases.append(record) }
             for name in names {
                 record.name = name
@@ -100,6 +107,13 @@ struct OpenWrtSettings {
                 record.mac = ""
             }
         }
+    }
+
+    private mutating func leaveOut(_ words: [String], of section: Section, since reason: String) {
+        let text =
+            "\(ListReport.quoted(words.joined(separator: " "))) is left out, since \(reason)"
+            + ListReport.ending(with: [section.note])
+        warnings.append(ZoneText.Remark(line: section.line, reason: text))
     }
 
     private static func sections(in lines: [String]) -> [Section] {

@@ -44,6 +44,7 @@ struct PiHoleSettings {
                 let line = NamingLine(option + (item.text ?? ""), number: item.line)
                 guard let text = item.text, line.records.isEmpty, !line.isAboutServer,
                     !key.hasPrefix("misc") || AddressCell.firstAddress(in: text) != nil
+                        || line.omission != nil
                 else { return nil }
                 return ZoneText.Remark(
                     line: item.line,

@@ -85,9 +85,11 @@ struct ProgramSettings {
             furtherRecords = settings.namelessLeases
             pools = settings.pools
             warnings = settings.warnings
-            skipped = settings.warnings
+            skipped = settings.warnings + settings.omissions
         } else {
             let parsed = zip(lines, 1...).map(NamingLine.init)
+            skipped = parsed.compactMap(\.omission)
+            for remark in skipped { kinds[remark.line] = .unreadLine }
             parse(parsed)
             pools = parsed.compactMap(\.pool)
             // A plain list may quote a pool among its hosts.
@@ -133,10 +135,21 @@ struct ProgramSettings {
         do throws(DocumentError) {
             return try RecordDocument(Array(lines.joined(separator: "\n").utf8))
         } catch {
+            if let refusal = error.limitRefusal { throw refusal }
             throw .invalid(
                 "the file is \(format.rawValue) with a mistake in line \(error.line): "
                     + error.reason,
                 remedy: "correct it, or export the zone in the format of BIND")
         }
+    }
+}
+
+extension DocumentError {
+    /// The refusal of JSON or YAML that exceeds a limit; `nil` for a mistake.
+    var limitRefusal: ControlError? {
+        guard isLimit else { return nil }
+        return .tooLarge(
+            "the file exceeds a limit for JSON and YAML: \(reason)",
+            remedy: "import it in parts, or write its hosts into a list")
     }
 }

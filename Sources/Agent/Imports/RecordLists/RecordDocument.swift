@@ -9,7 +9,7 @@ struct RecordDocument {
     private(set) var records: [ListedRecord] = []
     /// What is left out or changed.
     private(set) var warnings: [ZoneText.Remark] = []
-    /// The records that are switched off.
+    /// The records that are switched off, and the leases without a name or address.
     private(set) var omissions: [ZoneText.Remark] = []
     /// The kinds of the remarks that a file may have many of, by line.
     private(set) var kinds: [Int: ListReport.Kind] = [:]
@@ -70,14 +70,13 @@ struct RecordDocument {
             // A reservation of Kea may have no name; "reservations" is none.
             let key = isItem && type.isEmpty ? nil : name
             guard let name = fields.text(Self.names) ?? key, isRecord else {
+                if let subject = fields.macs.first {
+                    omit(subject, fields, line: node.line, since: "it lacks a name or an address")
+                }
                 for entry in entries { gather(entry.node, name: entry.key) }
                 return
             }
-            guard !fields.isDisabled else {
-                let reason = "\(ListReport.quoted(name)) is left out, since it is disabled"
-                kinds[node.line] = .disabled
-                return omissions.append(ZoneText.Remark(line: node.line, reason: reason))
-            }
+            guard !fields.isDisabled else { return omit(disabled: name, fields, line: node.line) }
             // With this answer, AdGuard Home lets the addresses of other servers pass.
             if type.isEmpty, let answer = fields.text(["answer"]), ["A", "AAAA"].contains(answer) {
                 kinds[node.line] = .passedAnswer
@@ -102,6 +101,21 @@ struct RecordDocument {
         let isRewrite = rule.contains("dnsrewrite=") && !["!", "#", "@"].contains(rule.first)
         guard isRewrite || !NamingLine(rule, number: 0).records.isEmpty else { return nil }
         return "the rule \(rule.prefix(120)) is left out; add its name with pipamctl record add"
+    }
+
+    private mutating func omit(disabled name: String, _ fields: DocumentFields, line: Int) {
+        kinds[line] = .disabled
+        omit(name, fields, line: line, since: "it is disabled")
+    }
+
+    private mutating func omit(
+        _ subject: String, _ fields: DocumentFields, line: Int, since reason: String
+    ) {
+        let own = [Self.names, DocumentData.keys].compactMap(fields.text) + fields.hostNames
+        let ending = ListReport.ending(
+            with: (own + fields.macs + fields.notes).filter { $0 != subject })
+        let text = "\(ListReport.quoted(subject)) is left out, since \(reason)\(ending)"
+        omissions.append(ZoneText.Remark(line: line, reason: text))
     }
 
     private mutating func warn(_ reason: String, line: Int) {
@@ -146,7 +160,11 @@ struct RecordDocument {
         var record = ListedRecord(
             line: line, name: isOctal ? Self.withDecimalEscapes(name) : name, type: type,
             ttl: isAutomatic ? "" : ttl, numbers: DocumentData.numbers(of: type, in: fields),
-            data: "", mac: fields.text(["hwaddress"]) ?? "")
+            data: "", mac: fields.macs.first ?? "",
+            spareNote: CellText.note(of: fields.notes + fields.macs.dropFirst()))
+        let label = { (name: String) in name.prefix { $0 != "." }.lowercased() }
+        record.unread = fields.hostNames
+            .filter { !$0.isEmpty && label($0) != label(name) }
         guard let values = fields.node(DocumentData.keys) else {
             record.data = DocumentData.text(of: type, in: fields) ?? ""
             record.problem = Self.problem(in: fields)
@@ -170,7 +188,9 @@ struct RecordDocument {
             return
         case .table(let entries):
             let fields = DocumentFields(entries)
-            guard !fields.isDisabled else { return }
+            guard !fields.isDisabled else {
+                return omit(disabled: record.name, fields, line: value.line)
+            }
             if let data = DocumentData.text(of: record.type, in: fields) {
                 let numbers = DocumentData.numbers(of: record.type, in: fields)
                 if !numbers.isEmpty { record.numbers = numbers }

@@ -113,14 +113,16 @@ struct RouterExport {
         where !named.contains(lease.data) && CellText.mayBeName(lease.note, isLikely: false) {
             leases[place].name = lease.note
             leases[place].note = ""
+            leases[place].isGuessed = true
         }
     }
 
     private mutating func omit(_ settings: [String: String], line: Int, since reason: String) {
         let words = ["name", "address", "mac-address"].compactMap { settings[$0] }
         let subject = ListReport.quoted(words.joined(separator: " "))
+        let ending = ListReport.ending(with: ["cname", "comment"].compactMap { settings[$0] })
         omissions.append(
-            ZoneText.Remark(line: line, reason: "\(subject) is left out, since \(reason)"))
+            ZoneText.Remark(line: line, reason: "\(subject) is left out, since \(reason)\(ending)"))
     }
 
     /// Joins the lines that end with a backslash with the next ones, which are indented.
@@ -149,7 +151,9 @@ struct RouterExport {
         guard let name = settings["name"], let form else {
             let subject = settings["name"] ?? "regexp \(settings["regexp"] ?? "")"
             let words = [subject, type].compactMap(\.self)
-            warn("\(words.joined(separator: " ")) is not a record and is left out", line: line)
+            warn(
+                "\(words.joined(separator: " ")) is not a record and is left out"
+                    + ListReport.ending(with: [settings["comment"] ?? ""]), line: line)
             return
         }
         let target = settings[form.target].map { target in
@@ -162,7 +166,8 @@ struct RouterExport {
         for name in hasNamesBelow ? [name, "*.\(name)"] : [name] {
             records.append(
                 ListedRecord(
-                    line: line, name: name, type: form.type, ttl: settings["ttl"] ?? "", data: data)
+                    line: line, name: name, type: form.type, ttl: settings["ttl"] ?? "", data: data,
+                    spareNote: CellText.oneLine(settings["comment"] ?? ""))
             )
         }
     }

@@ -10,6 +10,8 @@ struct DhcpdSettings {
     private var host: StaticLease?
     /// How many blocks are open within `host`.
     private var depth = 0
+    /// The line where the last host block ends.
+    private var closingLine = 0
     private var hasDDNSName = false
     private var isRecognised = false
 
@@ -54,13 +56,25 @@ struct DhcpdSettings {
             if !word.isEmpty { words.append(RecordList.decoded(word)) }
             rest = rest[word.endIndex...]
             switch rest.popFirst().map({ Unicode.Scalar($0) }) {
-            case "#": return
+            case "#": return add(comment: rest, in: line, number: number)
             case "\"": words.append(RecordList.decoded(rest.removeQuotedText()))
             case ";": endStatement()
             case "{": openBlock()
-            case "}": closeBlock()
+            case "}": closeBlock(line: number)
             default: break
             }
+        }
+    }
+
+    /// Makes a note of a comment behind a host's statement, since a block has no other place for
+    /// one.
+    private mutating func add(comment: ArraySlice<UInt8>, in line: String, number: Int) {
+        guard !HostsLine.isComment(line) else { return }
+        let text = String(decoding: comment.drop { $0 == UInt8(ascii: "#") }, as: UTF8.self)
+        if let note = host?.note {
+            host?.note = CellText.note(of: [note, text])
+        } else if closingLine == number, let last = list.leases.indices.last {
+            list.leases[last].note = CellText.note(of: [list.leases[last].note, text])
         }
     }
 
@@ -71,7 +85,7 @@ struct DhcpdSettings {
             // No host lies in another, so the open one stays open, and is reported.
             depth += isHost ? 2 : 1
         } else if isHost {
-            host = StaticLease(line: firstLine, names: words.suffix(1))
+            host = StaticLease(line: firstLine, names: words.suffix(1), isNamedByLabel: true)
             hasDDNSName = false
         } else if keywords.first == "subnet6"
             || keywords.first == "subnet" && keywords.dropLast().last == "netmask"
@@ -81,12 +95,13 @@ struct DhcpdSettings {
         words = []
     }
 
-    private mutating func closeBlock() {
+    private mutating func closeBlock(line: Int) {
         endStatement()
         if depth > 0 {
             depth -= 1
         } else if let lease = host.take() {
             list.leases.append(lease)
+            closingLine = line
         }
     }
 
@@ -103,12 +118,20 @@ struct DhcpdSettings {
         case "hardware": host?.macs += words.dropFirst(2)
         case "fixed-address", "fixed-address6": host?.addresses += words.dropFirst()
         case "ddns-hostname" where words.count == 2:
-            host?.names = [words[1]]
+            host?.rename(to: words[1])
             hasDDNSName = true
-        case "option" where words.count == 3 && words[1] == "host-name" && !hasDDNSName:
-            host?.names = [words[2]]
+        case "option" where words.count == 3 && words[1] == "host-name":
+            if hasDDNSName { host?.otherNames.append(words[2]) } else { host?.rename(to: words[2]) }
         default: return
         }
         isRecognised = true
+    }
+}
+
+extension StaticLease {
+    fileprivate mutating func rename(to name: String) {
+        otherNames += names
+        names = [name]
+        isNamedByLabel = false
     }
 }

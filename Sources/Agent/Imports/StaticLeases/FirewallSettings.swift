@@ -81,6 +81,11 @@ enum FirewallSettings {
                 return trees
             }
         } catch {
+            guard !error.isTooDeep else {
+                throw .tooLarge(
+                    "line \(error.line): this config.xml has elements nested more than "
+                        + "\(XMLReader.depthLimit) deep", remedy: "export its static leases as CSV")
+            }
             throw .invalid(
                 "this config.xml is cut off or damaged in line \(error.line)", remedy: remedy)
         }
@@ -134,24 +139,32 @@ enum FirewallSettings {
 
     /// A host of Dnsmasq, or of Unbound in pfSense and in OPNsense before 22.1.
     private static func hostOverride(_ node: XMLTree) -> StaticLease {
-        let names = ([node] + node["aliases", "item"]).map { $0.name(in: "host") }
+        let all = [node] + node["aliases", "item"]
         return StaticLease(
-            line: node.line, names: names + node.list("aliases", "cnames"),
+            line: node.line,
+            names: all.map { $0.name(in: "host") } + node.list("aliases", "cnames"),
             addresses: node.list("ip"),
-            macs: node.list("hwaddr"), note: node.note)
+            macs: node.list("hwaddr"), note: CellText.note(of: all.map(\.note)))
     }
 
     private static func unboundHosts(in section: XMLTree) -> [StaticLease] {
-        let enabled = section["aliases", "alias"].filter { $0.field("enabled") != "0" }
-        var aliases = Dictionary(grouping: enabled) { $0.field("host") }
-        return section["hosts", "host"].map { node in
+        let all = section["aliases", "alias"]
+        let isOn = { (node: XMLTree) in node.field("enabled") != "0" }
+        var aliases = Dictionary(grouping: all.filter(isOn)) { $0.field("host") }
+        let hosts = section["hosts", "host"].map { node in
             let own = node.id.flatMap { aliases.removeValue(forKey: $0) } ?? []
             return StaticLease(
                 line: node.line,
                 names: ([node] + own).map { $0.name(in: "hostname", domain: node.field("domain")) },
-                addresses: node.list("server"), note: node.note,
-                objection: node.field("enabled") == "0" ? "it is disabled" : nil)
+                addresses: node.list("server"), note: CellText.note(of: ([node] + own).map(\.note)),
+                objection: isOn(node) ? nil : "it is disabled")
         }
+        return hosts
+            + all.filter { !isOn($0) || aliases[$0.field("host")] != nil }.map { node in
+                StaticLease(
+                    line: node.line, names: [node.name(in: "hostname")], note: node.note,
+                    objection: isOn(node) ? nil : "it is disabled")
+            }
     }
 }
 
@@ -192,5 +205,9 @@ extension XMLTree {
         (self["enable"] + self["general", "enabled"]).contains { $0.text != "0" }
     }
 
-    fileprivate var note: String { HTMLEntities.decoded(field("descr")) + field("description") }
+    fileprivate var note: String {
+        CellText.note(of: [
+            HTMLEntities.decoded(field("descr")), field("description"), field("comments"),
+        ])
+    }
 }

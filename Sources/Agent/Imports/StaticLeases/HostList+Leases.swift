@@ -10,6 +10,7 @@ extension HostList {
         for lease in list.leases { add(lease) }
         report.add("an included file is not read; import it by itself", lines: list.inclusions)
         pools = list.pools
+        reportUnread()
         if hosts.isEmpty { try requirePools() }
         try checkSize()
     }
@@ -36,20 +37,31 @@ extension HostList {
         if let reason = lease.objection ?? (lease.addresses.isEmpty ? "it has no IP address" : nil)
         {
             let subject = (names + lease.addresses + macs).joined(separator: " ")
-            return report.leaveOut(
-                subject.isEmpty ? "a lease" : ListReport.quoted(subject), line: lease.line,
-                since: reason)
+            let texts = lease.otherNames + [lease.note]
+            guard subject.isEmpty else {
+                return report.leaveOut(text: subject, line: lease.line, since: reason, with: texts)
+            }
+            return report.leaveOut("a lease", line: lease.line, since: reason, with: texts)
         }
         var host = ListedHost(line: lease.line, names: names, mac: macs.first ?? "")
-        host.spareNote = CellText.oneLine(
-            ([lease.note] + macs.dropFirst()).filter { !$0.isEmpty }.joined(separator: "; "))
+        host.spareNote = CellText.note(of: [lease.note] + macs.dropFirst())
+        if lease.isNamedByLabel { host.substituteNames = names }
+        let label = { (name: String) in name.prefix { $0 != "." }.lowercased() }
+        for name in lease.otherNames where !names.map(label).contains(label(name)) {
+            report.leaveOut(text: name, line: lease.line, since: "the lease has another host name")
+        }
+        var unusable: [String] = []
         for text in lease.addresses {
             if let address = IPAddress(text), AddressClass.rejection(of: address) == nil {
                 host.addresses.append(address)
             } else {
-                let subject = ListReport.quoted((names.prefix(1) + [text]).joined(separator: " "))
-                report.leaveOut(subject, line: lease.line, since: "it has no usable IP address")
+                unusable.append((names.prefix(1) + [text]).joined(separator: " "))
             }
+        }
+        let lost = host.addresses.isEmpty ? host.texts.filter { $0 != names.first } : []
+        for text in unusable {
+            report.leaveOut(
+                text: text, line: lease.line, since: "it has no usable IP address", with: lost)
         }
         if !host.addresses.isEmpty { hosts.append(host) }
     }

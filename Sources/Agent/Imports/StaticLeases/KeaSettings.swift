@@ -25,6 +25,7 @@ enum KeaSettings {
                 leases: documents.flatMap { leases(in: $0, isReservation: false) },
                 pools: documents.flatMap(pools), inclusions: json.inclusions)
         } catch {
+            if let refusal = error.limitRefusal { throw refusal }
             throw .invalid(
                 "Kea's settings have a mistake in line \(error.line): \(error.reason)",
                 remedy: "correct it; nothing was imported")
@@ -37,7 +38,7 @@ enum KeaSettings {
         guard case .table(let entries) = node.value else {
             return items(node).flatMap { leases(in: $0, isReservation: isReservation) }
         }
-        let own = { [lease(node, isDisabled: DocumentFields(entries).isDisabled)] }
+        let own = { [lease(node, DocumentFields(entries))] }
         let has = { (key: String) in node[key] != nil }
         if isReservation || has("hw-address") || has("hostname") && has("ip-address") {
             return own()
@@ -49,16 +50,18 @@ enum KeaSettings {
     }
 
     /// A list of somebody's own may mix Kea's keys with "name", "ip" and "enabled".
-    private static func lease(_ node: DocumentNode, isDisabled: Bool) -> StaticLease {
+    private static func lease(_ node: DocumentNode, _ fields: DocumentFields) -> StaticLease {
         let option = items(node["option-data"]).first { $0["name"]?.text == "host-name" }
-        let context = node["user-context"]
-        let notes = texts([node["comment"], context?["comment"], context?["description"]])
+        var notes = fields.notes
+        if case .table(let context)? = node["user-context"]?.value {
+            notes += DocumentFields(context).notes
+        }
+        let names = texts([node["hostname"], option?["data"], node["name"]])
         return StaticLease(
-            line: node.line,
-            names: Array(texts([node["hostname"], option?["data"], node["name"]]).prefix(1)),
-            addresses: texts([node["ip-address"] ?? node["ip"]] + items(node["ip-addresses"])),
-            macs: texts([node["hw-address"]]), note: notes.first ?? "",
-            objection: isDisabled ? "it is disabled" : nil)
+            line: node.line, names: Array(names.prefix(1)), otherNames: Array(names.dropFirst()),
+            addresses: texts([node["ip-address"], node["ip"]] + items(node["ip-addresses"])),
+            macs: fields.macs, note: CellText.note(of: notes),
+            objection: fields.isDisabled ? "it is disabled" : nil)
     }
 
     private static func pools(in node: DocumentNode) -> [DHCPPool] {

@@ -3,6 +3,10 @@ struct StaticLease {
     let line: Int
     /// The host's names, the main one first.
     var names: [String] = []
+    /// Whether its name is only the label of its block.
+    var isNamedByLabel = false
+    /// The names in fields that the server uses only if it has no better one.
+    var otherNames: [String] = []
     var addresses: [String] = []
     var macs: [String] = []
     var note = ""

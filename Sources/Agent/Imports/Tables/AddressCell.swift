@@ -8,6 +8,8 @@ struct AddressCell {
     private(set) var isMistyped = false
     /// Other words in the cell that look like addresses, but are not taken as the host's.
     private(set) var skipped: [String] = []
+    /// The words that are no addresses, such as "eth0:".
+    private(set) var remarks: [String] = []
 
     init(_ cell: String) {
         if let address = IPAddress(cell) {
@@ -33,6 +35,8 @@ struct AddressCell {
                 hosts.append(host)
             } else if Self.looksLikeAddress(word) || Self.firstAddress(in: word) != nil {
                 skipped.append(word)
+            } else if CellText.hasContent(word) {
+                remarks.append(word)
             }
             isExpected = !hosts.isEmpty || word.hasSuffix(":") || !word.contains(where: \.isLetter)
             isRemark = isRemark && !word.hasSuffix(")")

@@ -43,9 +43,28 @@ enum CellText {
     /// - Parameter isUsed: the row's status says otherwise.
     static func isBlank(_ cell: String, isUsed: Bool = false) -> Bool {
         let text = cell.lowercased()
-        let isStruckOut = text.hasPrefix("~~") && text.hasSuffix("~~")
         return blanks.contains(text) || isError(cell)
-            || !isUsed && (isStruckOut || freeWords.contains(text.filter { !"()".contains($0) }))
+            || !isUsed
+                && (isStruckOut(cell) || freeWords.contains(text.filter { !"()".contains($0) }))
+    }
+
+    /// Whether the cell is struck out, as Markdown writes that.
+    static func isStruckOut(_ cell: String) -> Bool { cell.hasPrefix("~~") && cell.hasSuffix("~~") }
+
+    /// Whether anything would be lost with the cell, unlike with a filler or a line of dashes.
+    static func hasContent(_ cell: String) -> Bool {
+        cell.contains { $0.isLetter || $0.isNumber } && (isStruckOut(cell) || !isBlank(cell))
+    }
+
+    /// Joins the distinct texts into one note.
+    static func note(of texts: [String]) -> String {
+        var seen: Set = [""]
+        return texts.map(oneLine).filter { seen.insert($0).inserted }.joined(separator: "; ")
+    }
+
+    /// A link without the user and password that may stand before its host.
+    static func withoutLogin(_ link: String) -> String {
+        String(link.split(separator: "@").last ?? "")
     }
 
     /// Whether the cell says yes or no.

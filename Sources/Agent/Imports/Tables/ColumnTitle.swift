@@ -25,6 +25,14 @@ struct ColumnTitle {
             && !cells.contains { AddressCell.isHost($0) || AddressCell.isNetwork($0) }
     }
 
+    /// Whether the text is rather a part of a sentence than a title.
+    static func isSentence(_ text: String) -> Bool {
+        let words = text.split(separator: " ")
+        guard words.count > 1 else { return false }
+        return words.count > 4 || ["and", "or", "und"].contains(words[0])
+            || text.last.map(".:!".contains) == true
+    }
+
     var isAddress: Bool { Self.addresses.contains(letters) }
 
     var isKnown: Bool {

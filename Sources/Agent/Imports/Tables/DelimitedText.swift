@@ -10,11 +10,15 @@ struct DelimitedText {
 
     /// How many lines decide what the separator is.
     private static let sampleLimit = 200
+    /// How many rows decide whether a line amid the file is a header.
+    private static let nearLimit = 20
     /// The characters that may separate cells.
     private static let marks = "\t;,|"
 
     /// Splits lines into cells; `nil` if they are no table, as those of a hosts file.
-    init?(_ lines: [String]) {
+    ///
+    /// - Parameter firstLine: the number of the first line.
+    init?(_ lines: [String], firstLine: Int = 1) {
         let sample = Array(lines.filter { !$0.allSatisfy(\.isWhitespace) }.prefix(Self.sampleLimit))
         guard var mark = Self.markOfHeader(in: sample) ?? Self.markOfRows(in: sample) else {
             return nil
@@ -22,10 +26,14 @@ struct DelimitedText {
         var row: TableRow?
         for (index, line) in lines.enumerated() {
             if row == nil {
-                if !line.contains(mark) { mark = Self.header(line)?.mark ?? mark }
+                if !line.contains(mark), let header = Self.header(line),
+                    header.fits(lines[(index + 1)...].prefix(Self.nearLimit))
+                {
+                    mark = header.mark
+                }
                 // A semicolon begins a comment, as in a zone file.
                 guard mark == ";" || !line.hasPrefix(";") else { continue }
-                row = TableRow(line: index + 1, mark: mark)
+                row = TableRow(line: index + firstLine, mark: mark)
             }
             row?.append(line)
             guard let whole = row, !whole.isOpen else { continue }
@@ -33,16 +41,39 @@ struct DelimitedText {
             row = nil
         }
         openQuoteLine = row?.line
+        removeSentences()
+    }
+
+    /// Removes the sentences that would pass for a header, although none of the next rows has an
+    /// address where they say.
+    private mutating func removeSentences() {
+        var below: [Table.Row] = []
+        var kept: [Table.Row] = []
+        for row in rows.reversed() {
+            if row.address != nil {
+                below.append(row)
+            } else if !below.isEmpty, row.cells.contains(where: ColumnTitle.isSentence),
+                ColumnTitle.isHeader(row.cells)
+            {
+                let columns = Header.addressColumns(of: row.cells)
+                let isHeader = below.suffix(Self.nearLimit).contains { next in
+                    columns.contains { AddressCell.firstAddress(in: next[$0]) != nil }
+                }
+                guard isHeader else { continue }
+            }
+            kept.append(row)
+        }
+        rows = kept.reversed()
     }
 
     /// Parses a table whose columns are aligned with spaces; `nil` if it has no such header row.
-    init?(aligned lines: [String]) {
+    init?(aligned lines: [String], firstLine: Int = 1) {
         let header = lines.prefix(Self.sampleLimit).lazy.filter { !HostsLine.isComment($0) }.map(
             Self.pieces
         )
         .first { $0.count <= TableColumns.limit && ColumnTitle.isHeader($0.map(\.text)) }
         guard let starts = header?.map(\.start) else { return nil }
-        rows = zip(1..., lines).filter { $1.contains { $0.isLetter || $0.isNumber } }.map {
+        rows = zip(firstLine..., lines).filter { $1.contains { $0.isLetter || $0.isNumber } }.map {
             number, line in
             let pieces = Self.pieces(line)
             guard pieces.count != starts.count else {
@@ -55,6 +86,12 @@ struct DelimitedText {
             }
             return Table.Row(line: number, cells: cells)
         }
+        // No row fits the header if each address shares the only cell of its line with a name.
+        let addressed = rows.filter { $0.address != nil }
+        guard
+            addressed.isEmpty
+                || addressed.contains(where: { $0.cells.count > 1 || AddressCell.isBare($0[0]) })
+        else { return nil }
     }
 
     /// The texts between runs of blanks, with their offsets.
@@ -66,9 +103,11 @@ struct DelimitedText {
         }
     }
 
-    /// The separator and the titles of a line; `nil` if it is no header.
-    static func header(_ line: String) -> (mark: Character, titles: [String])? {
-        marks.filter { line.contains($0) }.map { (mark: $0, titles: cells(line, $0)) }
+    /// The header that a line may be; `nil` if it has no known titles.
+    static func header(_ line: String) -> Header? {
+        // In JSON and YAML, `"name": "nas", "ip": ""` has no titles.
+        guard !line.contains("\": ") else { return nil }
+        return marks.filter { line.contains($0) }.map { Header(mark: $0, titles: cells(line, $0)) }
             .filter { ColumnTitle.isHeader($0.titles) }.max { $0.titles.count < $1.titles.count }
     }
 
@@ -78,10 +117,15 @@ struct DelimitedText {
         return row.cells
     }
 
-    /// The separator of the first header row among these lines; `nil` if there is none.
+    /// The separator of the first header among these lines that its rows fit; `nil` if there is
+    /// none.
     private static func markOfHeader(in lines: [String]) -> Character? {
         for (index, line) in lines.enumerated() {
-            guard let (mark, titles) = header(line) else { continue }
+            guard let header = header(line),
+                header.fits(lines[(index + 1)...], above: lines[..<index])
+            else { continue }
+            let mark = header.mark
+            let titles = header.titles
             guard HostsLine.isComment(line), line.first != mark else { return mark }
             // Above the lines of a hosts file, "# IP  Hostname" is a comment.
             guard let next = lines[index...].first(where: { !HostsLine.isComment($0) }) else {

@@ -30,10 +30,11 @@ struct RecordRow {
         }
         // Infoblox may name a PTR record by its address.
         if name.isEmpty, type.uppercased() == "PTR" { name = cell(.address) }
+        let notes = (columns[.note] + columns[.mac].dropFirst()).map { row[$0] }
         var record = ListedRecord(
             line: row.line, name: CellText.wholeName(name, in: cell(.domain)), type: type,
             ttl: cell(.ttl), numbers: [.priority, .weight, .port].map(cell).filter { !$0.isEmpty },
-            data: data, mac: cell(.mac), note: CellText.oneLine(cell(.note)))
+            data: data, mac: cell(.mac), note: CellText.note(of: notes))
         let isText = Self.texts.contains(type.uppercased())
         if isText, data.contains("\n") {
             warning =

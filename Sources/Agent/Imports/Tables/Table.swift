@@ -1,5 +1,7 @@
+import Control
 import Documents
 import Inventory
+import Workbooks
 
 /// Rows of cells below their titles, from CSV, Markdown or a workbook.
 struct Table {
@@ -10,6 +12,9 @@ struct Table {
         let cells: [String]
         /// The first IP address anywhere in the row.
         let address: String?
+        /// The merged cells of a workbook that reach into the row, whose text `cells` has only
+        /// where they begin. So they have no part in guessing headers and roles.
+        var merged: [Workbook.MergedCell] = []
 
         init(line: Int, cells: some Sequence<String>) {
             var cells = cells.map(\.withoutBlanksAround)
@@ -17,6 +22,21 @@ struct Table {
             self.line = line
             self.cells = cells
             address = cells.lazy.compactMap(AddressCell.firstAddress).first
+        }
+
+        /// The part of the row in these columns.
+        func part(_ columns: Range<Int>) -> Row {
+            var part = Row(
+                line: line, cells: cells.prefix(columns.upperBound).dropFirst(columns.lowerBound))
+            guard !part.cells.isEmpty else { return part }
+            part.merged = merged.filter { $0.columns.overlaps(columns) }.map { cell in
+                var cell = cell
+                let own = cell.columns.clamped(to: columns)
+                cell.columns =
+                    own.lowerBound - columns.lowerBound..<own.upperBound - columns.lowerBound
+                return cell
+            }
+            return part
         }
 
         subscript(column: Int) -> String { cells.indices.contains(column) ? cells[column] : "" }
@@ -28,6 +48,20 @@ struct Table {
     var rows: [Row] = []
 
     var width: Int { rows.reduce(titles.count) { max($0, $1.cells.count) } }
+
+    /// The row with the text of each merged cell in the first used column that the cell covers.
+    /// A title that reaches down from the header is no value.
+    func unmerged(_ row: Row, _ columns: TableColumns) -> Row {
+        guard !row.merged.isEmpty else { return row }
+        var cells = columns.titles.indices.map { row[$0] }
+        for cell in row.merged where titles.isEmpty || row.line - cell.rowsAbove > line {
+            let used = cell.columns.clamped(to: cells.indices).first {
+                columns.roles[$0] ?? .unused != .unused
+            }
+            if let used, cells[used].isEmpty { cells[used] = cell.text }
+        }
+        return Row(line: row.line, cells: cells)
+    }
 
     /// Splits the rows of a sheet at each header. Rows above the first one are in no table.
     static func all(in rows: [Row]) -> [Table] {
@@ -85,16 +119,26 @@ struct Table {
         guard let first = titles.firstIndex(where: { !$0.isEmpty }),
             titles.count(where: { ColumnTitle($0).isAddress }) > 1
         else { return [self] }
-        let starts = titles.indices.filter {
+        var starts = titles.indices.filter {
             titles[$0...].starts(with: titles[first...].prefix(2))
         }
         guard starts.count > 1 else { return [self] }
-        return zip(starts, starts.dropFirst() + [width]).map { start, end in
-            let cut = { (cells: [String]) in cells.prefix(end).dropFirst(start) }
-            return Table(
-                line: line, titles: Array(cut(titles)),
-                rows: rows.filter { $0.cells.count > start }
-                    .map { Row(line: $0.line, cells: cut($0.cells)) })
+        // Columns without a title at the left belong to the first table.
+        if rows.contains(where: { $0.cells.prefix(first).contains { !$0.isEmpty } }) {
+            starts[0] = 0
         }
+        return zip(starts, starts.dropFirst() + [width]).map { start, end in
+            Table(
+                line: line, titles: Array(titles.prefix(end).dropFirst(start)),
+                rows: rows.filter { $0.cells.count > start }.map { $0.part(start..<end) })
+        }
+    }
+}
+
+extension Table.Row {
+    /// A row of a sheet whose lines count from `offset` on.
+    init(_ row: Workbook.Row, offset: Int) {
+        self.init(line: offset + row.number, cells: row.cells)
+        merged = row.merged
     }
 }

@@ -11,7 +11,7 @@ struct TableColumns {
     /// A second name column that `zone import` reads, such as "Name" beside "Hostname". `isShared`
     /// means that its values repeat, so it more likely names the server that the hosts run on.
     private(set) var secondNames: (column: Int, isShared: Bool)?
-    /// The columns that give a name or note only to a row without one.
+    /// The columns with a spare note, and with a name for a row without one.
     private(set) var fallbacks: [ColumnRole: Int] = [:]
     /// An unused column of prefix lengths, such as "/30". They tell networks from hosts.
     private(set) var prefixLengths: Int?

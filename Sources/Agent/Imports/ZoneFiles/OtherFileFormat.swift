@@ -106,14 +106,18 @@ enum OtherFileFormat: String {
             return
         }
         let first = content.first.flatMap(Self.format)
-        let heads = lines.prefix(Self.headerLimit).filter { DelimitedText.header($0) != nil }
+        let heads = lines.prefix(Self.headerLimit).enumerated().filter { index, line in
+            DelimitedText.header(line)?.fits(lines[(index + 1)...], above: lines[..<index]) == true
+        }.map(\.element)
         // Above the names of hosts, "# IP  Hostname" is a comment.
         let hasHead = !heads.isEmpty && (first != .hosts || !heads.allSatisfy(Self.isComment))
         let shown = hasHead && first != .json ? .table : first
         // Any list may have a remark about a name server. What nslookup prints looks like YAML.
         let isRemark = reported == .lookup && shown != nil && shown != .yaml
         let known = isRemark ? shown : reported ?? shown
-        guard let format = known ?? (Self.hasColumns(lines) ? .table : Self.list(Array(content)))
+        let isNotes = known == nil && MarkdownNotes(all)?.hostLines.isEmpty == false
+        let plain = isNotes ? .hosts : known
+        guard let format = plain ?? (Self.hasColumns(lines) ? .table : Self.list(Array(content)))
         else { return nil }
         self = format
     }

@@ -19,8 +19,12 @@ struct EntryImport {
         var names: [ImportedName] = []
         /// Names that could not be used as written. They are put at the start of the entry's note.
         var keptNames: [(line: Int, text: String)] = []
+        /// The list's notes, and the MAC addresses that the entry cannot have.
         var notes: [(line: Int, text: String)] = []
+        /// Whether the list has a note, which then replaces that of the entry.
+        var hasListedNote = false
         var spareNotes: [(line: Int, text: String)] = []
+        var listedLink: (line: Int, text: String)?
         var hasListedMAC = false
         /// The lines that give the address a name, other than by a CNAME.
         var namingLines: Set<Int> = []
@@ -28,6 +32,17 @@ struct EntryImport {
         /// Whether the entry can have a name and a MAC address. At an address that a guest or
         /// another holder has, a new entry only gets a note.
         var isDevice: Bool { holder == nil || former?.isNote == false }
+
+        /// The names that come from another row than the entry's name does, or without such a row,
+        /// from only some of the rows.
+        var joinedNames: [RecordSetKey] {
+            let main = names.first { $0.name != nil && $0.name == entry.name }?.line
+            let own = names.filter { namingLines.contains($0.line) }
+            return Dictionary(grouping: own, by: \.key).compactMap { key, names in
+                let lines = Set(names.map(\.line))
+                return (main.map(lines.contains) ?? (lines == namingLines)) ? nil : key
+            }.sorted()
+        }
     }
 
     private var report: ListReport
@@ -46,6 +61,9 @@ struct EntryImport {
     /// The names that are no entry's main one, each with the positions of its drafts.
     private var further: [DomainName: [Int]] = [:]
     private var records: [RecordSetKey: [[UInt8]]] = [:]
+
+    /// How many addresses and names the warnings about merged rows show.
+    private static let joinedLimit = 20
 
     init(_ list: HostList, into state: ReplicatedState) throws(ControlError) {
         let placement = try ImportPlacement(list, in: state)
@@ -80,23 +98,30 @@ struct EntryImport {
     /// `warnings` with one line for each frequent kind; `nil` if there is none.
     var warningSummary: [String]? { report.summary.map { $0 + joiningWarnings } }
 
-    /// One warning that lists the addresses at which several imported rows were merged into one
-    /// entry with new aliases; empty if there are none.
+    /// The warnings about the addresses at which the names of several rows were merged.
     private var joiningWarnings: [String] {
-        let joined = drafts.filter { draft in
-            let main = draft.names.first { $0.name == draft.entry.name }?.line
-            let new = Set(draft.entry.aliases).subtracting(draft.former?.aliases ?? [])
-            return draft.namingLines.count > 1
-                && draft.names.contains {
-                    $0.line != main && draft.namingLines.contains($0.line)
-                        && $0.name.map(new.contains) == true
-                }
-        }.map(\.entry.address)
-        guard !joined.isEmpty else { return [] }
-        return [
-            "rows with the same address count as one device with aliases: \(joined.sample(20)); "
-                + "if they are different devices, give each its own address"
-        ]
+        var aliased: [ScopedAddress] = []
+        var recorded: [String] = []
+        for draft in drafts where draft.namingLines.count > 1 {
+            let address = draft.entry.address
+            let joined = draft.joinedNames
+            let aliases = Set(draft.entry.aliases).subtracting(draft.former?.aliases ?? [])
+            if joined.contains(where: { aliases.contains($0.owner) }) { aliased.append(address) }
+            let names = joined.filter { records[$0]?.contains(address.address.octets) == true }
+            guard !names.isEmpty else { continue }
+            let holder = draft.holder.map { " \($0.phrase), and" } ?? ""
+            recorded.append(
+                "\(address)\(holder) gets records for \(names.map(\.owner).sample(Self.joinedLimit))"
+            )
+        }
+        let start = "rows with the same address count as one device"
+        let end = "; if they are different devices, give each its own address"
+        let more = recorded.count - Self.joinedLimit
+        let rest = more > 0 ? ["\(more) more addresses get records"] : []
+        return
+            (aliased.isEmpty
+            ? [] : ["\(start) with aliases: \(aliased.sample(Self.joinedLimit))\(end)"])
+            + (recorded.prefix(Self.joinedLimit) + rest).map { "\(start): \($0)\(end)" }
     }
 
     /// The edit that applies the import: entries that are new, changed or moved, and extra records.
@@ -127,12 +152,16 @@ struct EntryImport {
         let address = drafts[place].entry.address
         if !host.names.isEmpty, !host.isCNAME { drafts[place].namingLines.insert(host.line) }
         drafts[place].notes.append((host.line, host.note))
+        if !host.note.isEmpty { drafts[place].hasListedNote = true }
         drafts[place].spareNotes.append((host.line, host.spareNote))
+        drafts[place].keptNames += host.refusedNames.map { (host.line, $0) }
         do throws(ControlError) {
             let link = try WebLink.checked(host.link ?? "", under: state.rules)
-            drafts[place].entry.link = link ?? drafts[place].entry.link
+            if let link { set(link: link, line: host.line, at: place) }
         } catch {
-            report.leaveOut("the link of \(address)", line: host.line, since: error.problem)
+            report.leaveOut(
+                "the link of \(address)", line: host.line, since: error.problem,
+                with: [host.shownLink])
         }
         if !host.mac.isEmpty { addMAC(of: host, at: place) }
         let names = host.names.map { ImportedName($0, line: host.line, at: address, in: state) }
@@ -146,6 +175,14 @@ struct EntryImport {
                 spellings[key] = name
             }
         }
+    }
+
+    private mutating func set(link: String, line: Int, at place: Int) {
+        if let (first, text) = drafts[place].listedLink, text != link {
+            report.leaveOut(text: text, line: first, since: "an entry has only one link")
+        }
+        drafts[place].listedLink = (line, link)
+        drafts[place].entry.link = link
     }
 
     private mutating func addMAC(of host: ListedHost, at place: Int) {
@@ -181,20 +218,21 @@ struct EntryImport {
 
     private mutating func writeNote(at place: Int) {
         let draft = drafts[place]
-        // Only a note of the list replaces that of the entry.
-        let hasNote = draft.notes.contains { !$0.text.isEmpty }
-        var note = hasNote ? "" : draft.entry.note
-        let notes = hasNote || !note.isEmpty || !draft.isDevice ? draft.notes : draft.spareNotes
-        var seen = Set(["", note] + note.split(separator: "; ").map(String.init))
-        for (line, text) in draft.keptNames + notes where seen.insert(text).inserted {
-            let longer = note.isEmpty ? text : "\(note); \(text)"
-            if longer.utf8.count <= OwnEntry.noteLimitOctets {
-                note = longer
+        var note = ImportedNote(draft.hasListedNote ? "" : draft.entry.note)
+        let keepsNote = !note.text.isEmpty
+        for (line, text) in draft.keptNames + draft.notes { note.add(text, line: line, &report) }
+        for (line, text) in draft.spareNotes where !note.contains(text) {
+            if keepsNote {
+                report.leaveOut(text: text, line: line, since: "the entry keeps its own note")
+            } else if let holder = draft.holder, !draft.isDevice, note.text.isEmpty {
+                // A description alone makes no entry, which would outlast the guest.
+                let reason = "\(draft.entry.address) \(holder.phrase)"
+                report.leaveOut(text: text, line: line, since: reason)
             } else {
-                report.leaveOut(ListReport.quoted(text), line: line, since: "the note is full")
+                note.add(text, line: line, &report)
             }
         }
-        if !note.isEmpty { drafts[place].entry.note = note }
+        if !note.text.isEmpty { drafts[place].entry.note = note.text }
     }
 }
 
@@ -251,7 +289,7 @@ extension EntryImport {
     private mutating func keepInNote(_ name: ImportedName, at place: Int, since reason: String) {
         let text = ListReport.quoted(name.text)
         if let given = state.givenName(ofEntryAt: name.address), given == name.name {
-            return report.leaveOut(text, line: name.line, since: reason)
+            return report.leaveOut(text: name.text, line: name.line, since: reason)
         }
         drafts[place].keptNames.append((name.line, name.text))
         report.keepInNote(text, line: name.line, since: reason)

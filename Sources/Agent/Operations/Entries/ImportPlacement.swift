@@ -55,6 +55,9 @@ struct ImportPlacement {
         self.state = state
         report = list.report
         for host in list.hosts { try add(host) }
+        if list.hosts.contains(where: WrittenNames.mayHaveGuess) {
+            refuseGuesses(WrittenNames(groups, aliases: list.looseAliases.map(\.name), in: state))
+        }
         for entry in state.ownEntries.sorted(by: { $0.address < $1.address }) {
             guard let label = entry.name?.labels.first, !isListedInPlace(entry) else { continue }
             unlisted[Array(label), default: []].append(entry)
@@ -91,7 +94,8 @@ struct ImportPlacement {
         let domain = try host.routingDomain.map(RoutingDomain.checked)
         for address in host.addresses.map({ state.scoped($0, in: domain) }) {
             guard address.address.isUsable else {
-                report.leaveOut("\(address)", line: host.line, since: "no host can have it")
+                report.leaveOut(
+                    "\(address)", line: host.line, since: "no host can have it", with: host.texts)
                 continue
             }
             if rows[address] == nil { addresses.append(address) }
@@ -99,9 +103,34 @@ struct ImportPlacement {
         }
     }
 
-    private mutating func leaveOut(_ address: ScopedAddress, since reason: String) {
-        for line in Set((rows.removeValue(forKey: address) ?? []).map(\.line)) {
-            report.leaveOut("\(address)", line: line, since: reason)
+    /// Takes the guessed names that belong to another device out of their rows.
+    private mutating func refuseGuesses(_ written: WrittenNames) {
+        for (address, hosts) in groups {
+            for (place, host) in hosts.enumerated() where WrittenNames.mayHaveGuess(host) {
+                for text in host.names {
+                    let name = ImportedName(text, line: host.line, at: address, in: state)
+                    guard let reason = written.objection(to: name, of: host) else { continue }
+                    rows[address]?[place].names.removeAll { $0 == text }
+                    rows[address]?[place].refusedNames.append(text)
+                    report.keepInNote(ListReport.quoted(text), line: host.line, since: reason)
+                }
+            }
+        }
+    }
+
+    /// Leaves out the rows at an address.
+    ///
+    /// - Parameter endsWithCommand: nothing may follow `reason`, so the rows' texts get a remark of
+    ///   their own.
+    private mutating func leaveOut(
+        _ address: ScopedAddress, since reason: String, endsWithCommand: Bool = false
+    ) {
+        let lines = Dictionary(grouping: rows.removeValue(forKey: address) ?? [], by: \.line)
+        for (line, hosts) in lines {
+            let texts = hosts.flatMap(\.texts)
+            report.leaveOut(
+                "\(address)", line: line, since: reason, with: endsWithCommand ? [] : texts)
+            if endsWithCommand { report.add("the row is not imported", line: line, with: texts) }
         }
     }
 
@@ -128,7 +157,8 @@ struct ImportPlacement {
             report.add(
                 "conflict: \(rival.device) is left out, since \(report.place(of: kept.line)) gives "
                     + "\(address) to \(kept.device); give one of them another address",
-                line: rival.line)
+                line: rival.line,
+                with: rival.texts.filter { $0 != rival.names.first && $0 != rival.mac })
             if let move = takeMove(by: [rival], to: address) { staying.append(move.entry) }
         }
     }
@@ -239,7 +269,7 @@ struct ImportPlacement {
                 let advice = move.advice(isBlocked: !state.rules.guardsEntryMoves)
                 report.add(advice, line: move.rows[0].line)
             } else {
-                leaveOut(move.target, since: move.advice(isBlocked: true))
+                leaveOut(move.target, since: move.advice(isBlocked: true), endsWithCommand: true)
             }
         }
     }

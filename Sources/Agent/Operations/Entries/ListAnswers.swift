@@ -13,20 +13,26 @@ struct ListAnswers {
 
     init(_ list: HostList, in state: ReplicatedState) {
         zones = state.zones
+        var substitutes: [DomainName: Set<IPAddress>] = [:]
         for host in list.hosts {
             let domain = try? host.routingDomain.map(RoutingDomain.checked)
             for address in host.addresses {
                 let scoped = state.scoped(address, in: domain)
-                for text in host.names {
+                for text in host.names where !host.guessedNames.contains(text) {
                     let read = ImportedName(text, line: host.line, at: scoped, in: state)
                     // A phrase, such as "Living room TV", has never resolved.
                     guard let name = read.written ?? (read.isExact ? read.name : nil) else {
                         continue
                     }
-                    addresses[name, default: []].insert(address)
+                    if host.substituteNames.contains(text) {
+                        substitutes[name, default: []].insert(address)
+                    } else {
+                        addresses[name, default: []].insert(address)
+                    }
                 }
             }
         }
+        addresses.merge(substitutes) { written, _ in written }
         for alias in list.looseAliases {
             guard let name = DomainName(alias.name), name.labelCount > 1 else { continue }
             targets[name] = DomainName(alias.target)

@@ -1,0 +1,111 @@
+import Documents
+import Inventory
+
+/// Markdown without a table, whose hosts stand among prose and shell commands.
+struct MarkdownNotes {
+    /// The blocks that are CSV or aligned text.
+    private(set) var tables: [DelimitedText] = []
+    /// The lines that are meant as those of a hosts file.
+    private(set) var hostLines: [(line: Int, text: String)] = []
+
+    /// The languages of blocks with commands.
+    private static let shells = ["sh", "bash", "zsh", "shell", "console", "powershell", "cmd"]
+    /// The commands that are usually followed by an address.
+    private static let commands = [
+        "ping", "ping6", "ssh", "dig", "nslookup", "curl", "wget", "telnet", "nmap", "traceroute",
+        "tracert", "mtr", "nc", "arping", "whois",
+    ]
+
+    /// The words that go on a sentence which begins with an address.
+    private static let verbs = [
+        "is", "was", "has", "had", "will", "should", "must", "can", "and", "or", "to", "ist", "war",
+    ]
+
+    /// How many lines are searched for a sentence that shows prose.
+    private static let sampleLimit = 200
+
+    /// Splits the lines at their fences. `nil` for CSV, whose cells may have fences, and for a list
+    /// with neither a fence nor a sentence about its columns.
+    init?(_ lines: [String]) {
+        let fences = lines.indices.filter { Self.isFence(lines[$0]) }
+        if let first = fences.first {
+            guard Self.table(in: lines[..<first], isProse: true) == nil else { return nil }
+        } else {
+            let hasSentence = lines.prefix(Self.sampleLimit).contains {
+                !HostsLine.isComment($0) && DelimitedText.header($0)?.isSentence == true
+            }
+            guard hasSentence, DelimitedText(lines) == nil else { return nil }
+        }
+        for (count, (fence, end)) in zip([-1] + fences, fences + [lines.count]).enumerated() {
+            let block = lines[(fence + 1)..<end]
+            let isProse = count.isMultiple(of: 2)
+            let language = isProse ? "" : lines[fence].filter(\.isLetter).lowercased()
+            let isShell = Self.shells.contains(language)
+            if !isShell, let table = Self.table(in: block, isProse: isProse) {
+                tables.append(table)
+                continue
+            }
+            let isList = !isProse && !isShell && Self.isList(block)
+            for (index, text) in zip(block.indices, block) {
+                guard Self.isHost(text, inProse: isProse, inList: isList) else { continue }
+                hostLines.append((index + 1, text))
+            }
+        }
+    }
+
+    /// Whether the line opens or closes a code block, unlike a row of tildes below a heading.
+    static func isFence(_ line: String) -> Bool {
+        let text = line.drop { $0 == " " }
+        if text.hasPrefix("```") { return !text.drop { $0 == "`" }.contains("`") }
+        return text.hasPrefix("~~~") && !text.dropFirst(4).contains("~")
+    }
+
+    /// The table that the lines are. In prose, a sentence with commas around an address is none.
+    private static func table(in block: ArraySlice<String>, isProse: Bool) -> DelimitedText? {
+        let lines = Array(block)
+        let firstLine = block.startIndex + 1
+        guard
+            let text = DelimitedText(lines, firstLine: firstLine)
+                ?? DelimitedText(aligned: lines, firstLine: firstLine)
+        else { return nil }
+        let filled = text.rows.filter { !$0.cells.isEmpty }
+        let rows = filled.count { $0.cells.count > 1 && $0.address != nil }
+        let header = filled.first {
+            ColumnTitle.isHeader($0.cells) && !$0.cells.contains(where: ColumnTitle.isSentence)
+        }
+        guard let header else {
+            return !isProse && rows > 0 || rows > 1 && 2 * rows > filled.count ? text : nil
+        }
+        let hasRows = rows > 0 || !isProse && filled.count { $0.cells.count > 1 } > 1
+        // The first row may have a cell with a code block.
+        return hasRows || text.openQuoteLine == header.line + 1 ? text : nil
+    }
+
+    /// Whether each line of a code block is a host, so that its name may also stand first.
+    private static func isList(_ block: ArraySlice<String>) -> Bool {
+        block.filter { !$0.allSatisfy(\.isWhitespace) && !HostsLine.isComment($0) }.allSatisfy {
+            HostsLine.beginsWithAddress($0) || HostsLine($0, number: 0).map(isDevice) == true
+        }
+    }
+
+    /// Whether a line is a host rather than a sentence or command with an address.
+    private static func isHost(_ text: String, inProse: Bool, inList: Bool) -> Bool {
+        guard let line = HostsLine(text, number: 0) else { return false }
+        var words = text.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace).map(String.init)
+        if ["-", "*", "+"].contains(words.first) { words.removeFirst() }
+        let after = words.drop { !$0.contains(line.address) }.dropFirst()
+        let isLabelled = after.first.map { HostsLine.isDash($0) || $0.hasPrefix("(") } ?? false
+        guard words.first == line.address else {
+            return inProse ? isDevice(line) && (after.isEmpty || isLabelled) : inList
+        }
+        let isSentence = after.count > 1 && verbs.contains(words[1])
+        let isPlain = after.count < 4 && words.last?.hasSuffix(".") == false
+        return line.isUnmistakable || !isSentence && (!inProse || isLabelled || isPlain)
+    }
+
+    /// Whether the word before the address is neither a command nor a setting.
+    private static func isDevice(_ line: HostsLine) -> Bool {
+        !commands.contains(line.host.names.first?.lowercased() ?? "")
+            && !UnknownSettings.isKeyword(naming: line.host)
+    }
+}
