@@ -204,6 +204,7 @@ SCENARIOS = [
     script("three_hosts", FOLDER, seconds=40),
     # upgrades
     script("comparing_test", needs=("servers",)),
+    script("mended_settings", before=ISOLATED, needs=("servers",)),
     script("release_notes", before=ISOLATED, needs=("servers",)),
     script("released_answers", before=ISOLATED),
     script("released_commands", before=ISOLATED, seconds=200),
