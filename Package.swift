@@ -97,7 +97,7 @@ let edges: [Target] = [
     module(
         "Publish/Signing", "Inventory", "Records", "Zones", "OpenSSL", "Threads", "CSystemCalls"),
     // pipamctl links the next three. To start quickly, they use no server or TLS library.
-    module("Serve/Control", "TerminalText", "Threads", "CSystemCalls", "Inventory"),
+    module("Serve/Control", "GuardedFiles", "TerminalText", "Threads", "CSystemCalls", "Inventory"),
     module("Serve/ControlText", "Problems", "Control", "TerminalText"),
     module(
         "Serve/ResolverSetup", "Problems", "Control", "Inventory", "TerminalText", "Threads",
@@ -148,7 +148,7 @@ let edges: [Target] = [
 let platform: [Target] = [
     module("Platform/TerminalText"),
     module("Platform/Threads", "CSystemCalls", settings: strict),
-    module("Platform/OpenSSL", "COpenSSL", nioCore, settings: strict),
+    module("Platform/OpenSSL", "GuardedFiles", "COpenSSL", nioCore, settings: strict),
     module("Platform/Sockets"),
     module("Platform/GuardedFiles", "CSystemCalls"),
     module("Platform/InternationalNames", "CIDN2"),
@@ -182,7 +182,7 @@ let system: [Target] = [
 
 /// The jobs of the agent, which connect the core with the edges.
 let agent: [Target] = [
-    module("Agent/Documents", "Inventory", "CYAML", "TOMLKit"),
+    module("Agent/Documents", "GuardedFiles", "Inventory", "CYAML", "TOMLKit"),
     module(
         "Agent/ConfigurationFiles", "Problems", "Documents", "Nameserver", "GuardedFiles",
         "Inventory", "Records", "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads",
@@ -303,7 +303,8 @@ let tests: [Target] = [
         ], path: "Tests/Support/AgentTestSupport",
         swiftSettings: strict),
     suite(
-        "Agent/ConfigurationFilesTests", "Documents", "ConfigurationFiles", "Inventory", "DNSWire",
+        "Agent/ConfigurationFilesTests", "Documents", "ConfigurationFiles", "GuardedFiles",
+        "Inventory", "DNSWire",
         "TestSupport", "AgentTestSupport"),
     suite(
         "Agent/NodeEnrolmentTests", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",

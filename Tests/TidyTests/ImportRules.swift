@@ -67,7 +67,7 @@ enum ImportRules {
         Target(
             .serve, "Control",
             [
-                "TerminalText", "Threads", "CSystemCalls", "Inventory",
+                "GuardedFiles", "TerminalText", "Threads", "CSystemCalls", "Inventory",
             ]),
         Target(.serve, "ControlText", ["Problems", "Control", "TerminalText"]),
         Target(
@@ -129,7 +129,7 @@ enum ImportRules {
         Target(
             .agree, "PeerConnections",
             nio.union(["Inventory", "Consensus", "OpenSSL", "Threads", "Logging"])),
-        Target(.platform, "OpenSSL", nio.union(["COpenSSL"])),
+        Target(.platform, "OpenSSL", nio.union(["GuardedFiles", "COpenSSL"])),
         Target(.platform, "DNSWire", ["OpenSSL"]),
         Target(.platform, "Threads", ["CSystemCalls"]),
         Target(.platform, "TerminalText"),
@@ -159,7 +159,7 @@ enum ImportRules {
         Target(.system, "CSystemCalls"),
         Target(.system, "CNetlink"),
         Target(.system, "COpenAPI"),
-        Target(.agent, "Documents", ["Inventory", "CYAML", "TOMLKit"]),
+        Target(.agent, "Documents", ["GuardedFiles", "Inventory", "CYAML", "TOMLKit"]),
         Target(
             .agent, "ConfigurationFiles",
             [

@@ -46,9 +46,10 @@ package enum ConfigurationFile {
                 let content = try FileContent(
                     path: FileCopies.readable(file), maximumOctets: ConfigurationFile.maximumOctets)
                 let conversion = CertificateFileForm(of: content.octets)?.conversion(of: file)
+                let fault = TextFile.fault(in: content.utf8).map { "\($0)" }
                 reason =
                     "holds no certificate in PEM form, or a broken one"
-                    + (conversion.map { "; \($0)" } ?? "")
+                    + ((conversion ?? fault).map { "; \($0)" } ?? "")
             } catch {
                 reason = error.reason
             }
@@ -73,7 +74,7 @@ package enum ConfigurationFile {
             }
         let file = try content(of: path)
         let source = Source(
-            document: try read(file.octets, DocumentFormat(path: path), path: path),
+            document: try read(file.utf8, DocumentFormat(path: path), path: path),
             surroundings: .init(
                 path: path, mode: file.mode, environment: environment,
                 isForEnrolment: purpose == .enrolment || purpose == .page,
@@ -115,7 +116,7 @@ package enum ConfigurationFile {
         let root = Configuration.Cluster.proxmoxRoot
         let file = try content(of: path)
         let source = Source(
-            document: try read(drafts[path] ?? file.octets, DocumentFormat(path: path), path: path),
+            document: try read(drafts[path] ?? file.utf8, DocumentFormat(path: path), path: path),
             surroundings: .init(
                 path: path, mode: file.mode, environment: environment,
                 isProxmoxHost: FileContent.exists(root), trial: trial))
@@ -132,11 +133,11 @@ package enum ConfigurationFile {
     /// can replace, so root may rely on it.
     package static func writesAddressTags() throws(ConfigurationError) -> Bool? {
         let path = try find(environment: [:])
-        var document = try read(content(of: path).octets, DocumentFormat(path: path), path: path)
+        var document = try read(content(of: path).utf8, DocumentFormat(path: path), path: path)
         let root = Configuration.Cluster.proxmoxRoot
         if let file = SharedSettingsFile(in: document, proxmoxRoot: root), file.read() != .absent {
             let path = file.path
-            let shared = try read(content(of: path).octets, DocumentFormat(path: path), path: path)
+            let shared = try read(content(of: path).utf8, DocumentFormat(path: path), path: path)
             document = try SharedSettings.merged(document, with: shared, path: path)
         }
         return ConfigurationSection(document.asMeant(), path: []).section("address_tags")
@@ -148,7 +149,7 @@ package enum ConfigurationFile {
     package static func isForGoProgram(path: String?, environment: [String: String]) -> Bool {
         guard let path = path ?? (try? find(environment: environment)),
             let file = try? content(of: path),
-            let document = try? read(file.octets, DocumentFormat(path: path), path: path).asMeant()
+            let document = try? read(file.utf8, DocumentFormat(path: path), path: path).asMeant()
         else { return false }
         return document["raft"] != nil || document["proxmox"]?["realm"] != nil
     }
@@ -298,7 +299,7 @@ package enum ConfigurationFile {
         guard let file = try? FileContent(path: path, maximumOctets: maximumOctets) else {
             return false
         }
-        return String(decoding: file.octets, as: UTF8.self).split(whereSeparator: \.isNewline)
+        return String(decoding: file.utf8, as: UTF8.self).split(whereSeparator: \.isNewline)
             .allSatisfy { $0.drop(while: \.isWhitespace).first.map { $0 == "#" } ?? true }
     }
 

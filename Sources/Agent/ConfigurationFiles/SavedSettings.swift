@@ -92,7 +92,7 @@ package struct SavedSettings: Codable, Equatable, Sendable {
             case let format = DocumentFormat(path: path), let shared = try? format.read(octets)
         else { return (TOMLText.text(of: own), toml.rawValue) }
         let written = SecretComments.hidden(
-            in: String(decoding: SavedText.utf8(octets), as: UTF8.self))
+            in: String(decoding: SavedText.unmarked(octets), as: UTF8.self))
         let whole = SharedSettings.overlay(shared, on: own).asMeant()
         let rest = TOMLText.text(of: own.lacking(in: shared))
         let joined = rest.isEmpty ? written : "\(written)\n# From \(loaded.path):\n\(rest)"

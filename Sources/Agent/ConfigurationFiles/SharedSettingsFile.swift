@@ -45,7 +45,7 @@ package struct SharedSettingsFile: Equatable, Sendable {
         let wasMounted = isMounted
         do {
             let file = try FileContent(path: path, maximumOctets: ConfigurationFile.maximumOctets)
-            return .content(file.octets)
+            return .content(file.utf8)
         } catch {
             guard wasMounted, isMounted else {
                 return .hidden(
@@ -63,7 +63,7 @@ package struct SharedSettingsFile: Equatable, Sendable {
         guard let copy = FileCopies.copy(of: path, in: directory),
             let file = try? FileContent(path: copy, maximumOctets: ConfigurationFile.maximumOctets)
         else { return .hidden(reason: FileCopies.absence) }
-        return .content(file.octets)
+        return .content(file.utf8)
     }
 
     /// Whether the file system that holds the shared file is mounted.
@@ -111,7 +111,8 @@ package struct KeptSharedSettings: Equatable {
         guard let reading, reading.isCurrent else { return }
         let kept = KeptSharedSettings(
             version: version, path: reading.file.path,
-            content: reading.content.map { String(decoding: SavedText.utf8($0), as: UTF8.self) })
+            content: reading.content.map { String(decoding: SavedText.unmarked($0), as: UTF8.self) }
+        )
         guard kept != read(of: reading.file.path, in: dataDirectory) else { return }
         try DataDirectory.open(dataDirectory).replace(fileName, with: kept.octets)
     }

@@ -23,7 +23,7 @@ package struct TrialSecret: Sendable {
         let keys: [SecretKey] = [.powerDNSKey, .netBoxToken, .phpIPAMToken, .phpIPAMPassword]
         let form = keys.first { $0.credential == name }?.form ?? .signingKey
         let written = WrittenSecret(
-            String(validating: SavedText.utf8(octets), as: UTF8.self) ?? "",
+            String(validating: SavedText.unmarked(octets), as: UTF8.self) ?? "",
             form: form,
             of: String(name.trimmingPrefix("tsig-")))
         return written.secret(of: form).map { ($0.exposed, written.owner, written.algorithm) }

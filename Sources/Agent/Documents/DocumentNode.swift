@@ -1,3 +1,5 @@
+import GuardedFiles
+
 /// A value of a configuration document, with its line. TOML, YAML and JSON are all converted to
 /// this form.
 package struct DocumentNode: Equatable, Sendable {
@@ -99,13 +101,24 @@ package enum DocumentFormat: String, CaseIterable, Sendable {
         }
     }
 
-    /// Reads a document whose root is a table, in the encoding of any usual editor.
+    /// Reads a document in UTF-8 whose root is a table.
     package func read(_ bytes: [UInt8]) throws(DocumentError) -> DocumentNode {
-        let bytes = SavedText.withoutOldLetters(SavedText.utf8(bytes))
-        return switch self {
-        case .toml: try TOMLDocument.readAsWritten(bytes)
-        case .yaml: try YAMLDocument.read(bytes)
-        case .json: try YAMLDocument.readJSON(bytes)
+        let bytes = SavedText.unmarked(bytes)
+        _ = try DocumentText.text(of: bytes)
+        do {
+            return switch self {
+            case .toml: try TOMLDocument.readAsWritten(bytes)
+            case .yaml: try YAMLDocument.read(bytes)
+            case .json: try YAMLDocument.readJSON(bytes)
+            }
+        } catch {
+            let lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+            let fence = lines.firstIndex(where: SavedText.beginsWithFence)
+            guard let fence, fence + 1 == error.line || SavedText.beginsWithFence(bytes[...])
+            else { throw error }
+            throw DocumentError(
+                line: fence + 1,
+                reason: "a Markdown fence is no setting; remove the lines with three backticks")
         }
     }
 }
@@ -115,27 +128,9 @@ enum DocumentText {
     /// The octets as text. Throws if they are not UTF-8, or contain a NUL, which ends a C string
     /// and would hide the rest.
     package static func text(of bytes: [UInt8]) throws(DocumentError) -> String {
-        if let end = bytes.firstIndex(of: 0) {
-            throw DocumentError(
-                line: line(of: end, in: bytes),
-                reason: "the file contains a NUL byte; save it as UTF-8 text")
+        if let fault = TextFile.fault(in: bytes) {
+            throw DocumentError(line: fault.line, reason: "\(fault.cause); \(TextFile.remedy)")
         }
-        guard let text = String(validating: bytes, as: UTF8.self) else {
-            throw DocumentError(
-                line: firstInvalidLine(of: bytes), reason: "not UTF-8 text; save the file as UTF-8")
-        }
-        return text
-    }
-
-    private static func line(of offset: Int, in bytes: [UInt8]) -> Int {
-        1 + bytes[..<offset].count { $0 == UInt8(ascii: "\n") }
-    }
-
-    /// The number of the first line that is not valid UTF-8. Lines can be checked one by one, since
-    /// a line feed byte is never part of another character.
-    private static func firstInvalidLine(of bytes: [UInt8]) -> Int {
-        let lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-        let index = lines.firstIndex { String(validating: $0, as: UTF8.self) == nil }
-        return 1 + (index ?? 0)
+        return String(decoding: bytes, as: UTF8.self)
     }
 }

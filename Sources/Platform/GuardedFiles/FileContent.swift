@@ -27,6 +27,9 @@ package struct FileContent {
     /// The lower twelve bits of the file's mode.
     package let mode: UInt32
 
+    /// The content of a file that a person saved; see `TextFile.utf8`.
+    package var utf8: [UInt8] { TextFile.utf8(octets) }
+
     /// Reads a regular file of at most `maximumOctets`.
     package init(path: String, maximumOctets: Int) throws(Failure) {
         // Without O_NONBLOCK the opening of a FIFO would wait for a writer.

@@ -69,11 +69,13 @@ struct SetupNetBox: AsyncParsableCommand {
 
     /// Reads an API token from a file, dropping all white space. Errors never include the token.
     private static func token(_ path: String) throws -> String {
+        let octets: [UInt8]
         do {
-            let octets = try FileContent(path: path, maximumOctets: 4_096).octets
-            return String(decoding: octets.filter { $0 > 0x20 }, as: UTF8.self)
+            octets = try FileContent(path: path, maximumOctets: 4_096).utf8
         } catch {
             throw ControlError.invalid("\(path): \(error.reason)", remedy: "give another file")
         }
+        try PlainText.require(octets, file: path)
+        return String(decoding: octets.filter { $0 > 0x20 }, as: UTF8.self)
     }
 }

@@ -1,5 +1,6 @@
 import Control
 import Glibc
+import GuardedFiles
 import TerminalText
 
 /// Reads a secret that must not be on a command line. No error quotes it.
@@ -16,20 +17,19 @@ enum SecretInput {
         let file = path.map { open($0, O_RDONLY | O_CLOEXEC) } ?? STDIN_FILENO
         guard file >= 0 else { throw failure(place, errno) }
         defer { if path != nil { close(file) } }
-        let lines = try read(file, of: place).split(whereSeparator: { $0 == UInt8(ascii: "\n") })
+        let text = try utf8(of: try read(file, of: place), place: place, isFile: path != nil)
+        let lines = text.split(whereSeparator: { $0 == UInt8(ascii: "\n") })
             .map { $0.filter { $0 > UInt8(ascii: " ") } }
         guard let line = lines.first(where: { !$0.isEmpty }) else {
             throw .invalid(
                 "there is no token in \(place)", remedy: "put the token on its first line")
         }
-        guard line.count <= ClusterTokenAnswer.maximumOctets,
-            let text = String(validating: line, as: UTF8.self)
-        else {
+        guard line.count <= ClusterTokenAnswer.maximumOctets else {
             throw .invalid(
                 "\(place) does not hold a token",
                 remedy: "check that its first line is the token and nothing else")
         }
-        return text
+        return String(decoding: line, as: UTF8.self)
     }
 
     /// The whole of a file, which may have a name server's keys; "-" is standard input.
@@ -45,7 +45,16 @@ enum SecretInput {
         guard octets.count <= maximumFileOctets else {
             throw .invalid("\(place) is too long for a secret", remedy: "give another file")
         }
-        return octets
+        return try utf8(of: octets, place: place, isFile: path != "-")
+    }
+
+    /// Decodes a file; standard input must be UTF-8.
+    private static func utf8(of octets: [UInt8], place: String, isFile: Bool) throws(ControlError)
+        -> [UInt8]
+    {
+        let text = isFile ? TextFile.utf8(octets) : PlainText.unmarked(octets)
+        try PlainText.require(text, file: place)
+        return text
     }
 
     /// Reads until the end of the input, the end of a line with text, or `maximumOctets`.

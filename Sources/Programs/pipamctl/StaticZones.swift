@@ -14,11 +14,10 @@ extension Zone {
                 refused without --replace. A new zone takes its SOA values and serial from the \
                 file; a zone from the settings keeps its own.
 
-                The file may be UTF-8 or UTF-16, and may use $ORIGIN, $TTL, $GENERATE, and \
-                $INCLUDE of files in or under its folder. Exports from Windows and DNS hosters \
-                work too. With --zone it may also be a hosts file, the settings of Pi-hole, \
-                dnsmasq, Unbound or RouterOS, tables in CSV, Markdown or .xlsx, or JSON or YAML \
-                with records.
+                The file may use $ORIGIN, $TTL, $GENERATE, and $INCLUDE of files in or under its \
+                folder. Exports from Windows and DNS hosters work too. With --zone it may also be \
+                a hosts file, the settings of Pi-hole, dnsmasq, Unbound or RouterOS, tables in \
+                CSV, Markdown or .xlsx, or JSON or YAML with records. Save these as UTF-8.
 
                 Records outside the zone, ALIAS records and a CNAME at the apex are skipped with a \
                 warning. For a child zone that pipam also serves, only the NS, DS and glue records \

@@ -245,13 +245,12 @@ extension ZoneLineScanner {
             isAttached = isNext
         }
 
-        /// The IDNA form of the current word; `nil` if it is ASCII, quoted or not a valid name.
-        /// Text that is not UTF-8 is read as Latin 1, the likeliest encoding.
+        /// The IDNA form of the current word; `nil` if it is ASCII, quoted, not UTF-8 or not a
+        /// valid name.
         private var name: String? {
-            guard !letters.isEmpty, !isQuoted else { return nil }
-            let written =
-                String(validating: letters, as: UTF8.self)
-                ?? String(decoding: letters.map(UInt16.init), as: UTF16.self)
+            guard !letters.isEmpty, !isQuoted,
+                let written = String(validating: letters, as: UTF8.self)
+            else { return nil }
             return try? InternationalName.ascii(written)
         }
 

@@ -37,7 +37,7 @@ package enum EntryAPI {
     ///
     /// Nothing is removed. If a row cannot be read, nothing is changed.
     /// - ID: importEntries
-    /// - Body: A hosts file, CSV, Markdown or an .xlsx workbook.
+    /// - Body: A hosts file, CSV or Markdown in UTF-8, or an .xlsx workbook.
     package static let importFile = ControlOperation<EntryImportRequest, EditAnswer>(
         .post("/v1/addresses/import", remote: .changing), defaults: .init(text: [], dryRun: false),
         fields: [

@@ -34,7 +34,7 @@ package enum ZoneAPI {
     /// - Body: A zone file (RFC 1035 section 5). In place of a line $INCLUDE NAME, send the
     ///   included file between the lines $FILE NAME and $ENDFILE. `zone` may be left out if the
     ///   file has an SOA record. If `zone` is given, the body can also be a hosts file, a table, or
-    ///   a JSON or YAML document that has records.
+    ///   a JSON or YAML document that has records, in UTF-8.
     /// - Example: {zone: example.com.}
     package static let importFile = ControlOperation<ZoneImportRequest, RecordChangeAnswer>(
         .post("/v1/static-zones/import"), defaults: .init(),

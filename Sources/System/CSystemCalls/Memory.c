@@ -19,6 +19,15 @@ void pipam_memory_trim(void)
     malloc_trim(0);
 }
 
+int pipam_memory_file(const void *octets, long count)
+{
+    const int file = memfd_create("pipam", MFD_CLOEXEC);
+    if (file < 0 || write(file, octets, (size_t)count) == count)
+        return file;
+    close(file);
+    return -1;
+}
+
 /* The loader changed the object's code, so that it differs from the file. */
 static int has_text_relocations(const struct dl_phdr_info *object)
 {

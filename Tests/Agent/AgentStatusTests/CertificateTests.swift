@@ -89,6 +89,21 @@ import Testing
         ("openssl pkcs12", { Array("Bag Attributes\n    localKeyID: 01\n\($0)".utf8) }),
     ]
 
+    /// PowerShell's `>>` appends UTF-16 to any file.
+    @Test(arguments: [false, true]) func utf16WithoutAMarkIsRefused(isAppended: Bool) throws {
+        let place = try Place()
+        let made = try MadeCertificate()
+        try place.install(made)
+        let text = Array(try made.texts.certificate.utf8)
+        try place.write((isAppended ? text : []) + text.flatMap { [$0, 0] }, to: "pem")
+        let failure = #expect(throws: ServerCertificateFiles.Failure.self) {
+            try place.files.load()
+        }
+        #expect(failure?.reason.contains("UTF-16") == true)
+        let trust = PeerTrust(caFile: place.files.certificate, includesSystemRoots: false)
+        #expect(throws: OpenSSLError.self) { try PeerVerifier(trust) }
+    }
+
     /// Holds for the files of the certificate, the key and the authorities.
     @Test(arguments: ways.indices) func filesAreAcceptedAsPeopleSaveThem(_ way: Int) throws {
         let (name, save) = Self.ways[way]

@@ -1,6 +1,7 @@
 import ConfigurationFiles
 import DNSWire
 import Documents
+import GuardedFiles
 import Inventory
 import Testing
 
@@ -30,14 +31,59 @@ import Testing
             "a byte order mark": [0xEF, 0xBB, 0xBF] + text.utf8,
             "PowerShell's UTF-16": Self.utf16("\u{FEFF}" + windows, isLittleEndian: true),
             "UTF-16 the other way round": Self.utf16("\u{FEFF}" + text, isLittleEndian: false),
-            "UTF-16 without a mark": Self.utf16(text, isLittleEndian: true),
             "the line ends of Windows": Array(windows.utf8),
             "those of old Macs": Array(text.replacing("\n", with: "\r").utf8),
             "no end of the last line": Array(text.utf8.dropLast()),
         ]
         for (how, octets) in saved {
-            #expect(try format.read(octets) == expected, "\(how)")
+            #expect(try format.read(TextFile.utf8(octets)) == expected, "\(how)")
         }
+    }
+
+    @Test(arguments: texts) func whatIsNotGuessedIsRefusedWithItsLine(
+        format: DocumentFormat, text: String
+    ) {
+        let saved: [(octets: [UInt8], line: Int, cause: String)] = [
+            (Self.utf16(text, isLittleEndian: true), 1, "UTF-16"),
+            (Self.utf16(text, isLittleEndian: false), 1, "UTF-16"),
+            (Self.utf16("\u{FEFF}" + text, isLittleEndian: true).dropLast(), 1, "UTF-16"),
+            ("\n# B".utf8 + [0xFC] + "ro\n\(text)".utf8, 2, "not UTF-8"),
+            (Array("\n```\(format)\n\(text)```\n".utf8), 2, "Markdown fence"),
+            (Array("\(text)```\n".utf8), text.count { $0 == "\n" } + 1, "Markdown fence"),
+        ]
+        for (octets, line, cause) in saved {
+            let error = #expect(throws: DocumentError.self) {
+                try format.read(TextFile.utf8(octets))
+            }
+            #expect(error?.line == line && error?.reason.contains(cause) == true, "\(cause)")
+        }
+    }
+
+    @Test func aFileThatIsCutIsDecodedOrStaysAsItIs() {
+        let text = "\u{FEFF}Łódź Сервер 5 € \u{1F5A8}"
+        let files = [
+            Array(text.utf8), Self.utf16(text, isLittleEndian: true),
+            Self.utf16(text, isLittleEndian: false), [0, 0, 0, 0xFE, 0xFF],
+        ]
+        for file in files {
+            for cut in (0...file.count).map({ Array(file.prefix($0)) }) {
+                let read = TextFile.utf8(cut)
+                #expect(read == cut || text.utf8.dropFirst(3).starts(with: read))
+            }
+        }
+    }
+
+    @Test func aConfigurationInUTF16IsLoaded() throws {
+        let lab = try EnrolmentLab()
+        let text = "\u{FEFF}[network.a]\nprefix = \"10.0.5.0/24\"\ndescription = \"Łódź, 5 €\"\n"
+        let own = "\u{FEFF}cluster.settings_file = \"\(lab.path)/shared.toml\"\n"
+        for (name, text) in [("config.toml", own), ("shared.toml", text)] {
+            try lab.write("", to: name)
+            try TemporaryFile.write(
+                Self.utf16(text, isLittleEndian: true), to: "\(lab.path)/\(name)")
+        }
+        let loaded = try ConfigurationFile.load(path: "\(lab.path)/config.toml", environment: [:])
+        #expect(SavedSettings(loaded).text.contains("Łódź, 5 €"))
     }
 
     @Test func commentsInJSONAreRead() throws {
@@ -54,8 +100,7 @@ import Testing
     }
 
     @Test func whatWasCopiedFromAPageIsRead() throws {
-        let fenced = "```toml\nlog.level\u{A0}= \"debug\"\n```\n"
-        let node = try DocumentFormat.toml.read(Array(fenced.utf8))
+        let node = try DocumentFormat.toml.read(Array("\nlog.level\u{A0}= \"debug\"\n".utf8))
         #expect(node["log"]?["level"]?.text == "debug" && node["log"]?.line == 2)
         #expect(throws: DocumentError.self) {
             try DocumentFormat.toml.read(Array("a = 1\n```\n".utf8))
@@ -193,13 +238,8 @@ import Testing
         #expect(!loaded.configuration.guestFilter.isEmpty)
     }
 
-    /// Text that is not UTF-8 is allowed in a comment, but not in a value.
-    @Test func aCommentInAnOldEncodingIsNoObstacle() throws {
+    @Test func aValueInAnOldEncodingIsRefused() {
         let letter: [UInt8] = [0xFC]
-        let text = Array("# B".utf8) + letter + Array("ro\na = \"b\"\n".utf8)
-        #expect(
-            try DocumentFormat.toml.read(text)
-                == DocumentFormat.toml.read(Array("\na = \"b\"\n".utf8)))
         #expect(throws: DocumentError.self) {
             try DocumentFormat.toml.read(Array("a = \"".utf8) + letter + Array("\"\n".utf8))
         }
@@ -244,6 +284,13 @@ import Testing
         let wide = try token(
             Self.utf16("\u{FEFF}\(text)", isLittleEndian: true), id: "pipam@pve!agent")
         #expect(wide.tokenSecret?.exposed == Self.uuid)
+    }
+
+    @Test func aTokenInUTF16WithoutAMarkIsRefused() {
+        let error = #expect(throws: ConfigurationError.self) {
+            try token(Self.utf16(Self.uuid, isLittleEndian: true), id: "pipam@pve!agent")
+        }
+        #expect(error?.description.contains("token, line 1: the file contains a NUL") == true)
     }
 
     @Test func aTokensNameBesideItsSecretIsEnough() throws {

@@ -311,16 +311,20 @@ extension RecordListTests {
     }
 
     /// Excel saves "CSV" in the old encoding of Windows.
-    @Test func lettersOfAnOldEncodingAreKept() throws {
+    @Test func lettersOfAnOldEncodingAreRefused() throws {
         let text = "Name;Typ;Wert\nb\u{FC}ro;A;192.0.2.1\nt;TXT;Gr\u{FC}n\n"
-        let content = try ZoneFileContent(
-            text.unicodeScalars.map { UInt8($0.value) }, apex: DomainName("a.test"), ttlSeconds: 300
-        )
+        let apex = DomainName("a.test")
+        let old = text.unicodeScalars.map { UInt8($0.value) }
+        let error = #expect(throws: ControlError.self) {
+            try ZoneFileContent(old, apex: apex, ttlSeconds: 300)
+        }
+        #expect(error?.problem == "line 2: not UTF-8 text")
+        let content = try ZoneFileContent(Array(text.utf8), apex: apex, ttlSeconds: 300)
         #expect(
             records(content).sorted() == [
                 #"t 300 TXT "Gr\195\188n""#, "xn--bro-hoa 300 A 192.0.2.1",
             ])
-        #expect(content.remarks.count == 1 && !content.isBroken, "\(content.remarks)")
+        #expect(content.remarks.isEmpty, "\(content.remarks)")
     }
 
     /// The last line is what the client appends.

@@ -92,9 +92,7 @@ import Testing
         let list = try read(text)
         #expect(lines(list) == wanted)
         #expect(list.report.listed.map(\.line) == listed)
-        let saved = ("\u{FEFF}" + text.replacing("\n", with: "\r\n")).utf16.flatMap {
-            [UInt8($0 & 255), UInt8($0 >> 8)]
-        }
+        let saved = Array(("\u{FEFF}" + text.replacing("\n", with: "\r\n")).utf8)
         #expect(lines(try HostList(addressesIn: saved)) == wanted)
     }
 

@@ -75,7 +75,7 @@ import Testing
         #expect(text.warnings.first?.reason == "büro is xn--bro-hoa in DNS")
         let latin = Array("b".utf8) + [0xFC] + Array("ro A 192.0.2.1".utf8)
         let old = ZoneText(reading: latin, origin: name("example.com"), ttlSeconds: 300)
-        #expect(old.records.first?.key.owner == name("xn--bro-hoa.example.com"))
+        #expect(old.records.first?.key.owner == name("b\\252ro.example.com"))
     }
 
     @Test(arguments: [

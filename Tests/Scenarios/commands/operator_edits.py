@@ -155,9 +155,12 @@ def keep_a_printer(site: Site, node: Node) -> None:
 
 def import_a_sheet(site: Site, node: Node) -> None:
     file, before = site.lab.directory / "plan.csv", run(node, "address", "export")
-    file.write_bytes((SHEET + "10.0.5.300;typo;;;\r\n").encode("cp1252"))
+    file.write_bytes((SHEET + "10.0.5.300;typo;;;\r\n").encode())
     says(run(node, "address", "import", file, refused="line 11"), "10.0.5.300")
-    file.write_bytes(SHEET.encode("cp1252"))
+    for encoding in ("cp1252", "utf-16-le"):
+        file.write_bytes(SHEET.encode(encoding))
+        run(node, "address", "import", file, refused='as "CSV UTF-8"')
+    file.write_bytes(SHEET.encode("utf-8-sig"))
     says(run(node, "address", "import", file), "line 10", "guest 102")
     run(node, "undo")
     check("the entries after the undo", run(node, "address", "export"), before)

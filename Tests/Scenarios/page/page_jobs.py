@@ -288,6 +288,14 @@ def importing(visit: Visit, page: Page) -> None:
     submit(page, "Import", {})
     expect_outcome(page, "telefax.lab.example")
     press(page, "Import")
+    for encoding in ("cp1251", "utf-16", "utf-16-le", "utf-8-sig"):
+        saved_as = f"IP;Name;Note\n10.0.5.83;Сервер;{encoding} €\n".encode(encoding)
+        page.get_by_label("Or choose a file").set_input_files(
+            {"name": "lan.csv", "mimeType": "text/csv", "buffer": saved_as}
+        )
+        submit(page, "Preview", {})
+        is_marked = encoding in ("utf-16", "utf-8-sig")
+        expect(page.get_by_role("alert")).to_contain_text("Сервер" if is_marked else "CSV UTF-8")
     # Larger than other requests may be.
     sheet = f"IP;Name;Description\n10.0.5.80;tv;{MARKUP}\n" + ";;\n" * 25_000
     page.get_by_label("Or choose a file").set_input_files(

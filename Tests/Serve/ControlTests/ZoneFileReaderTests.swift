@@ -53,6 +53,17 @@ import Testing
         #expect(try read("zones/main").split(separator: "\n").count { $0.hasPrefix("a A") } == 2)
     }
 
+    /// Which one BIND reads depends on its configuration.
+    @Test func aNameThatFitsTwoFilesIsRefused() throws {
+        try write("$INCLUDE parts/a.inc", "zones/main")
+        try write("\n$INCLUDE b.inc", "zones/parts/a.inc")
+        for name in ["zones/b.inc", "zones/parts/b.inc"] { try write("a A 192.0.2.1", name) }
+        let problem = #expect(throws: ControlError.self) { try read("zones/main") }?.problem ?? ""
+        #expect(["a.inc, line 2", "zones/b.inc", "zones/parts/b.inc"].allSatisfy(problem.contains))
+        try write("$INCLUDE \(directory.path("zones/b.inc"))", "zones/parts/a.inc")
+        #expect(try read("zones/main").contains("a A 192.0.2.1"))
+    }
+
     /// Whatever a zone file names, only files beside it are read and sent to the agent.
     @Test func nothingElseIsRead() throws {
         try write("secret", "outside")
@@ -105,22 +116,51 @@ import Testing
 
     // MARK: Encodings
 
-    @Test func textIsTextHoweverItWasSaved() throws {
-        let text = "a TXT \"é\"\r\n"
-        let units = Array(text.utf16)
-        let little = units.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
-        let big = units.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }
-        for file in [
-            Array(text.utf8), [0xEF, 0xBB, 0xBF] + Array(text.utf8), [0xFF, 0xFE] + little,
-            [0xFE, 0xFF] + big, little, big,
-        ] {
-            #expect(try PlainText.octets(of: file) == Array(text.utf8))
+    private static let text = "a TXT \"Łódź Сервер 5 €\"\r\n"
+    private static let little = text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
+    private static let big = text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }
+
+    /// What the agent gets of a file that another one includes.
+    private func included(_ octets: [UInt8]) throws -> [UInt8] {
+        try write("$INCLUDE part\n", "zones/main")
+        try Data(octets).write(to: directory.url.appendingPathComponent("zones/part"))
+        let whole = try ZoneFileReader.read(directory.path("zones/main"))
+        return whole.dropFirst("$FILE part\n".count).dropLast("\n$ENDFILE\n".count)
+    }
+
+    @Test(arguments: [
+        Array(text.utf8), [0xEF, 0xBB, 0xBF] + text.utf8, [0xFF, 0xFE] + little,
+        [0xFE, 0xFF] + big,
+    ])
+    func aByteOrderMarkNamesTheEncoding(file: [UInt8]) throws {
+        #expect(try included(file) == Array(Self.text.utf8))
+        #expect(try read("zones/part") == Self.text)
+    }
+
+    @Test func aPipeIsDecodedLikeAFile() throws {
+        let pipe = Pipe()
+        try pipe.fileHandleForWriting.write(contentsOf: [0xFF, 0xFE] + Self.little)
+        try pipe.fileHandleForWriting.close()
+        let path = "/dev/fd/\(pipe.fileHandleForReading.fileDescriptor)"
+        #expect(try ZoneFileReader.read(path) == Array(Self.text.utf8))
+        try pipe.fileHandleForReading.close()
+    }
+
+    @Test(arguments: [[], [0x61], [0xE9, 0x0A]] as [[UInt8]])
+    func aFileWithoutAMarkStaysAsItIs(file: [UInt8]) throws {
+        #expect(try included(file) == file)
+    }
+
+    @Test(arguments: [little, big, [0xFE, 0xFF, 0], [0xEF, 0xBB, 0xBF, 0xE9]])
+    func anIncludedFileThatIsNoTextIsNamed(file: [UInt8]) throws {
+        let error = #expect(throws: ControlError.self) { try included(file) }
+        #expect(error?.problem.contains("zones/part, line 1: ") == true)
+    }
+
+    @Test func theRawFormatIsNamed() {
+        let error = #expect(throws: ControlError.self) {
+            try PlainText.requireImportable([0, 0, 0, 2, 0, 0, 0, 1, 0x68, 0, 0, 0])
         }
-        for file in [[], [0xFF, 0xFE], [0xFE, 0xFF, 0], [0x61], [0xE9, 0x0A]] as [[UInt8]] {
-            #expect(try PlainText.octets(of: file).count <= file.count)
-        }
-        #expect(throws: ControlError.self) {
-            try PlainText.octets(of: [0, 0, 0, 2, 0, 0, 0, 1, 0x68, 0, 0, 0])
-        }
+        #expect(error?.problem.contains("raw format") == true)
     }
 }

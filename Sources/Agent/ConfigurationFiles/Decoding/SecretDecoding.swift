@@ -144,8 +144,13 @@ extension ConfigurationDecoder {
                     "users other than its owner can read \(path); chmod o=,g-w \(path)"
                 )
             }
-            let text = String(validating: SavedText.utf8(file.octets), as: UTF8.self)
-            return checked(text ?? "", key, owner, section, place, "in \(path)")
+            let octets = SavedText.unmarked(file.utf8)
+            if let fault = TextFile.fault(in: octets) {
+                report(section, place, "\(path), \(fault); \(TextFile.remedy)")
+                return nil
+            }
+            let text = String(decoding: octets, as: UTF8.self)
+            return checked(text, key, owner, section, place, "in \(path)")
         } catch {
             report(section, place, "\(path): \(error.reason)")
             return nil

@@ -10,7 +10,8 @@ extension HostList {
     ///
     /// - Parameter columns: the user's roles for columns, such as "Service=name,3=unused".
     package init(addressesIn octets: [UInt8], columns: String? = nil) throws(ControlError) {
-        let format = OtherFileFormat(of: try PlainText.octets(of: octets))
+        try OtherFileFormat.requireTextOrArchive(octets)
+        let format = OtherFileFormat(of: PlainText.unmarked(octets))
         if columns == nil, let leases = try HostList(leasesIn: octets, format) {
             self = leases
             return

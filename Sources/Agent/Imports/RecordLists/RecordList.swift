@@ -34,6 +34,7 @@ struct RecordList {
         hasWholeNames = [.hosts, .configuration].contains(format)
         isOfHosts = hasWholeNames
         guard format.hasRecords else { return nil }
+        try OtherFileFormat.requireTextOrArchive(octets)
         if let settings = try ProgramSettings(octets, format) {
             records = settings.records
             warnings = settings.warnings
@@ -104,19 +105,13 @@ struct RecordList {
         return label
     }
 
-    /// Decodes a text file, whatever encoding it was saved in, and splits it into lines.
+    /// Splits UTF-8 text into lines.
     static func lines(of octets: [UInt8]) -> [String] {
-        SavedText.utf8(octets)
+        SavedText.unfenced(SavedText.unmarked(octets))
             .split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-            .map(Self.decoded)
+            .map { String(decoding: $0, as: UTF8.self) }
             // The client may have appended this comment.
             .map { $0.hasPrefix(ZoneFileReader.zoneComment) ? "" : $0 }
-    }
-
-    /// Decodes a line as UTF-8, or else as Latin 1, whose bytes are Unicode's first 256 letters.
-    static func decoded(_ line: ArraySlice<UInt8>) -> String {
-        String(validating: line, as: UTF8.self)
-            ?? String(decoding: line.map(UInt16.init), as: UTF16.self)
     }
 
     /// The records as from a zone file, without SOA records, which belong to another server.

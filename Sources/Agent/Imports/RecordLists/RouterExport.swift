@@ -49,6 +49,8 @@ struct RouterExport {
                     .map { $0.served(served?.contains(settings["name"] ?? "") ?? true) }
             } else if settings["disabled"] == "yes" {
                 omit(settings, line: line, since: "it is disabled")
+            } else if !admitsEscapes(in: text, line: line) {
+                continue
             } else if Self.leaseMenus.contains(present) || settings["mac-address"] != nil {
                 addLease(settings, line: line)
             } else {
@@ -183,9 +185,33 @@ extension RouterExport {
     private static let blank = UInt8(ascii: " ")
     private static let quote = UInt8(ascii: "\"")
 
-    /// The settings of an entry. Values with blanks are quoted.
+    /// Reports an entry with escapes of a code page, which WinBox writes and the export does not
+    /// name. Returns whether it can be used, which it can if only its comment has them.
+    private mutating func admitsEscapes(in entry: String, line: Int) -> Bool {
+        let keys = Self.values(of: entry).filter { String(validating: $1, as: UTF8.self) == nil }
+            .keys
+        if let key = keys.sorted().first(where: { $0 != "comment" }) {
+            warn("the entry is left out, since the escapes in its \(key) are not UTF-8", line: line)
+            return false
+        }
+        let reason = "the escapes in the comment are not UTF-8, and stay as they are written"
+        if !keys.isEmpty { omissions.append(ZoneText.Remark(line: line, reason: reason)) }
+        return true
+    }
+
+    /// The settings of an entry as text. A value that is not UTF-8 keeps its escapes.
     private static func settings(of entry: String) -> [String: String] {
-        var settings: [String: String] = [:]
+        values(of: entry).mapValues { octets in
+            String(validating: octets, as: UTF8.self)
+                ?? octets.map {
+                    $0 < 0x80 ? "\(Unicode.Scalar($0))" : "\\\(String($0, radix: 16).uppercased())"
+                }.joined()
+        }
+    }
+
+    /// The settings of an entry. Values with blanks are quoted.
+    private static func values(of entry: String) -> [String: [UInt8]] {
+        var settings: [String: [UInt8]] = [:]
         var rest = Array(entry.utf8)[...]
         while let mark = rest.firstIndex(of: UInt8(ascii: "=")) {
             let key = rest[..<mark].split(separator: blank).last ?? []
@@ -195,14 +221,14 @@ extension RouterExport {
         return settings
     }
 
-    private static func value(_ rest: inout ArraySlice<UInt8>) -> String {
+    private static func value(_ rest: inout ArraySlice<UInt8>) -> [UInt8] {
         let isQuoted = rest.first == quote
         if isQuoted { rest.removeFirst() }
         var octets: [UInt8] = []
         while let octet = rest.popFirst(), octet != (isQuoted ? quote : blank) {
             octets.append(octet == UInt8(ascii: "\\") ? escaped(&rest) : octet)
         }
-        return RecordList.decoded(octets[...])
+        return octets
     }
 
     /// What follows a backslash: "\C3" is an octet, "\_" a space, "\"" a quote.

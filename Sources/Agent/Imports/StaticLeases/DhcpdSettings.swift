@@ -53,11 +53,11 @@ struct DhcpdSettings {
         while !rest.isEmpty {
             if words.isEmpty { firstLine = number }
             let word = rest.prefix { !" \t,;{}#\"".utf8.contains($0) }
-            if !word.isEmpty { words.append(RecordList.decoded(word)) }
+            if !word.isEmpty { words.append(String(decoding: word, as: UTF8.self)) }
             rest = rest[word.endIndex...]
             switch rest.popFirst().map({ Unicode.Scalar($0) }) {
             case "#": return add(comment: rest, in: line, number: number)
-            case "\"": words.append(RecordList.decoded(rest.removeQuotedText()))
+            case "\"": words.append(String(decoding: rest.removeQuotedText(), as: UTF8.self))
             case ";": endStatement()
             case "{": openBlock()
             case "}": closeBlock(line: number)

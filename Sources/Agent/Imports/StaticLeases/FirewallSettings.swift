@@ -1,5 +1,4 @@
 import Control
-import Documents
 import Inventory
 import XMLReading
 
@@ -58,8 +57,8 @@ enum FirewallSettings {
     }
 
     private static func head(of octets: [UInt8]) -> Substring {
-        String(decoding: SavedText.utf8(Array(octets.prefix(headOctets))), as: UTF8.self).drop(
-            while: \.isWhitespace)
+        RecordList.lines(of: Array(octets.prefix(headOctets))).joined(separator: "\n")
+            .drop(while: \.isWhitespace)
     }
 
     private static func trees(in octets: [UInt8]) throws(ControlError) -> [XMLTree] {

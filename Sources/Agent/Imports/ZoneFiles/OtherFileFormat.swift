@@ -1,4 +1,5 @@
 import Control
+import Documents
 import Inventory
 import Records
 import Zones
@@ -77,13 +78,19 @@ enum OtherFileFormat: String {
         self = Self.officeFolders.contains { start.contains($0) } ? .document : format
     }
 
+    /// Throws unless the file is UTF-8 text, an archive or an office document.
+    static func requireTextOrArchive(_ octets: [UInt8]) throws(ControlError) {
+        if Self(signatureOf: octets) == nil { try PlainText.requireImportable(octets) }
+    }
+
     /// Detects the format of a file, which must be UTF-8 if it is text; `nil` if it is unknown.
     init?(of octets: [UInt8]) {
         if let format = Self(signatureOf: octets) {
             self = format
             return
         }
-        let all = octets.prefix(Self.octetsLimit).split { $0 == 0x0A || $0 == 0x0D }
+        let all = SavedText.unfenced(Array(octets.prefix(Self.octetsLimit)))
+            .split { $0 == 0x0A || $0 == 0x0D }
             .map { String(decoding: $0.prefix(Self.lineLimitOctets), as: UTF8.self) }
             .filter { $0.contains { !$0.isWhitespace } && !$0.hasPrefix(";") }
         if MarkdownText(all) != nil {

@@ -41,7 +41,7 @@ package struct ZoneFileContent: Sendable {
     private static let listed = 10
 
     /// Parses a zone file, or a list of records in another format.
-    /// - Parameter octets: the file in any encoding; see `PlainText`.
+    /// - Parameter octets: a zone file, a workbook, or a list in UTF-8.
     /// - Parameter apex: the zone; `nil` to use the one that the file clearly names.
     /// - Parameter ttlSeconds: the TTL where the file gives none.
     /// - Parameter columns: the user's roles for columns; with them, the file is read as a table.
@@ -50,7 +50,8 @@ package struct ZoneFileContent: Sendable {
     package init(
         _ octets: [UInt8], apex: DomainName?, ttlSeconds: UInt32, columns: String? = nil
     ) throws(ControlError) {
-        let octets = try PlainText.octets(of: octets)
+        if !PlainText.isOctets(zone: octets) { try OtherFileFormat.requireTextOrArchive(octets) }
+        let octets = PlainText.unmarked(octets)
         self.apex = if let apex { apex } else { try Self.subject(of: octets) }
         let text = try read(octets, ttlSeconds: ttlSeconds, columns: columns)
         if text.records.isEmpty, text.problems.count > Self.maximumReported {
@@ -72,9 +73,9 @@ package struct ZoneFileContent: Sendable {
                 .error, "the file has no record; pipamctl zone remove --with-records empties a zone"
             )
         }
-        if report.sheets.isEmpty, String(validating: octets, as: UTF8.self) == nil {
-            let use = isList ? "read as Latin 1" : "served as it has them"
-            remark(.warning, "the file is not UTF-8; letters such as \u{E9} are \(use)")
+        if !isList, String(validating: octets, as: UTF8.self) == nil {
+            remark(
+                .warning, "the file is not UTF-8; letters such as \u{E9} are served as it has them")
         }
         adoptSOA(text.records.filter { $0.key.type == .soa })
         var others = text.records.filter { $0.key.type != .soa }

@@ -1,5 +1,6 @@
 import COpenSSL
 import Glibc
+import GuardedFiles
 
 /// An X.509 certificate (RFC 5280): its octets, and the fields that we use.
 package struct Certificate: Hashable, Sendable {
@@ -63,7 +64,7 @@ package struct Certificate: Hashable, Sendable {
 
     /// Reads up to `maximumChain` certificates from a file's content: PEM, or one in DER form.
     package static func chain(in octets: [UInt8]) throws(OpenSSLError) -> [Certificate] {
-        let memory = try PEMText.reading(octets, as: "certificate")
+        let memory = try PEMText.reading(TextFile.utf8(octets), as: "certificate")
         var chain: [Certificate] = []
         try PEMText.readCertificates(memory) { certificate throws(OpenSSLError) in
             guard chain.count < maximumChain else {

@@ -1,3 +1,5 @@
+import GuardedFiles
+
 /// What kind of file was given for a certificate or a key, so that an error can say how to convert
 /// it.
 package enum CertificateFileForm: Hashable, Sendable {
@@ -39,7 +41,7 @@ package enum CertificateFileForm: Hashable, Sendable {
             }
             return
         }
-        let blocks = PEMText.blocks(of: octets)
+        let blocks = PEMText.blocks(of: TextFile.utf8(octets))
         guard let begin = blocks.split(whereSeparator: \.isNewline).first,
             let form = Self.labels.first(where: { begin.contains($0.text) })?.form
         else { return nil }

@@ -1,5 +1,6 @@
 import COpenSSL
 import Glibc
+import GuardedFiles
 
 /// Reads and writes texts in PEM form, in OpenSSL's memory.
 enum PEMText {
@@ -7,6 +8,8 @@ enum PEMText {
     static let maximumOctets = 64 * 1024
     /// The largest CA file, in octets; that of an operating system has some 200,000.
     private static let maximumFileOctets = 8 << 20
+    /// Certificates and keys in DER form begin with this, which is "0" in a text.
+    private static let sequenceTag: UInt8 = 0x30
 
     /// The text that `write` puts into a `BIO`.
     static func written(
@@ -25,6 +28,7 @@ enum PEMText {
         guard octets.count <= maximumOctets else {
             throw .unusable(what: what, reason: "more than \(maximumOctets) bytes")
         }
+        if let reason = objection(to: octets) { throw .unusable(what: what, reason: reason) }
         return try reading(octets)
     }
 
@@ -48,7 +52,18 @@ enum PEMText {
             throw .unreadableAuthorities(
                 file: file, reason: "it is longer than \(maximumFileOctets) bytes")
         }
-        return try reading(octets)
+        let text = TextFile.utf8(octets)
+        if let reason = objection(to: text) {
+            throw .unreadableAuthorities(file: file, reason: reason)
+        }
+        return try reading(text)
+    }
+
+    /// Why octets with a NUL are refused, unless they are DER. Others that are not UTF-8 do no
+    /// harm around the blocks.
+    private static func objection(to octets: [UInt8]) -> String? {
+        guard octets.first != sequenceTag, octets.contains(0) else { return nil }
+        return TextFile.fault(in: octets).map { "\($0); \(TextFile.remedy)" }
     }
 
     private static func reading(_ octets: [UInt8]) throws(OpenSSLError) -> OwnedObject {
@@ -87,10 +102,10 @@ extension PEMText {
     /// The longest line that OpenSSL writes.
     private static let lineOctets = 64
 
-    /// The PEM blocks of a text, each line on its own, without anything around them: a byte order
-    /// mark, the zeros of UTF-16, the indentation of a YAML file, words of a mail. Line ends may be
-    /// those of Windows, or "\n" as in JSON and variables, or may be missing. Blocks consist of
-    /// ASCII only (RFC 7468 section 2).
+    /// The PEM blocks of a text, each line on its own, without anything around them, such as the
+    /// indentation of a YAML file or the words of a mail. Line ends may be those of Windows, or
+    /// "\n" as in JSON and variables, or may be missing. Blocks consist of ASCII only (RFC 7468
+    /// section 2).
     static func blocks(of octets: [UInt8]) -> String {
         let ascii = withLineEnds(octets).filter {
             (0x20...0x7E).contains($0) || $0 == 0x0A || $0 == 0x0D
@@ -155,8 +170,7 @@ extension PEMText {
     /// The certificate or key of a file in DER form, as Windows exports it, converted to PEM; `nil`
     /// if it is not DER.
     private static func text(ofDER octets: [UInt8]) -> String? {
-        // Both begin with the tag of a sequence, which is "0" in a text.
-        guard octets.first == 0x30 else { return nil }
+        guard octets.first == sequenceTag else { return nil }
         defer { ERR_clear_error() }
         if let read = readDER(octets, { d2i_X509(nil, &$0, $1) }),
             let certificate = try? OwnedObject.certificate(read)

@@ -1,4 +1,5 @@
 import COpenSSL
+import GuardedFiles
 
 /// A private key. Ours are on the curve P-256 (FIPS 186-5), which every TLS library supports and
 /// which is fast; an operator's may be of any kind that OpenSSL supports.
@@ -33,7 +34,7 @@ package struct PrivateKey: Hashable, Sendable {
 
     /// Reads an operator's key, of any kind, from a file's content in PEM or DER form.
     package init(anyKindIn octets: [UInt8]) throws(OpenSSLError) {
-        let key = try Self.decoded(octets)
+        let key = try Self.decoded(TextFile.utf8(octets))
         try self.init(key)
     }
 

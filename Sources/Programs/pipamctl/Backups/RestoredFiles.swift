@@ -50,7 +50,7 @@ struct RestoredFiles {
     {
         let key = secret.table + [secret.key + "_file"]
         let usual = path(of: secret)
-        let present = try SettingsText(document.file.before ?? [], path: document.file.path)
+        let present = try SettingsText(document.file.utf8, path: document.file.path)
         if document.text.texts(key)?.first.map(exists) == true { return true }
         var file = present.texts(key)?.first.flatMap { exists($0) ? $0 : nil }
         // The section that is replaced may hold the secret itself.

@@ -1,4 +1,5 @@
 import Control
+import GuardedFiles
 import Inventory
 import TerminalText
 
@@ -197,7 +198,7 @@ struct ProviderRequest {
 
     /// The certificates in a PEM file, without anything else, such as a private key.
     private static func certificates(in path: String) throws(ControlError) -> String {
-        guard let octets = try SettingsFile.read(path) else {
+        guard let octets = try SettingsFile.read(path).map(TextFile.utf8) else {
             throw .invalid("there is no file \(path)", remedy: "give the CA's certificate")
         }
         var lines: [Substring] = []
@@ -209,6 +210,8 @@ struct ProviderRequest {
             if line.contains("-----END") { isInside = false }
         }
         guard !lines.isEmpty else {
+            // DER begins with "0".
+            if octets.first != UInt8(ascii: "0") { try PlainText.require(octets, file: path) }
             throw .invalid(
                 "\(path) has no certificate in PEM form",
                 remedy:

@@ -1,5 +1,6 @@
 import Control
 import Glibc
+import GuardedFiles
 import TerminalText
 
 /// A small file that is replaced as a whole.
@@ -10,6 +11,9 @@ struct SettingsFile {
     let before: [UInt8]?
 
     private static let maximumOctets = 1 << 20
+
+    /// `before` as text; see `TextFile.utf8`.
+    var utf8: [UInt8] { TextFile.utf8(before ?? []) }
 
     init(path: String) throws(ControlError) {
         self.path = path

@@ -36,6 +36,7 @@ struct SettingsText {
     init(_ octets: [UInt8], path: String) throws(ControlError) {
         self.octets = octets
         self.path = path
+        try PlainText.require(octets, file: path)
         try scan()
     }
 

@@ -12,20 +12,20 @@ struct SetupSettings {
 
         init(path: String) throws(ControlError) {
             file = try SettingsFile(path: path)
-            text = try SettingsText(file.before ?? [], path: path)
+            text = try SettingsText(file.utf8, path: path)
         }
 
-        var isChanged: Bool { text.octets != (file.before ?? []) }
+        var isChanged: Bool { text.octets != file.utf8 }
 
         /// Whether every line of the file stays as it is.
         var onlyAdds: Bool {
             let lines = { (octets: [UInt8]) in octets.split(separator: UInt8(ascii: "\n")) }
-            return lines(text.octets).difference(from: lines(file.before ?? [])).removals.isEmpty
+            return lines(text.octets).difference(from: lines(file.utf8)).removals.isEmpty
         }
 
         /// The changes, line by line, without any secret that the file has.
         var difference: String {
-            let before = try? SettingsText(file.before ?? [], path: file.path)
+            let before = try? SettingsText(file.utf8, path: file.path)
             return LineDifference.text(from: before?.withoutSecrets ?? "", to: text.withoutSecrets)
         }
 

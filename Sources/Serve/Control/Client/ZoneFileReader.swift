@@ -1,5 +1,6 @@
 import CSystemCalls
 import Glibc
+import GuardedFiles
 import Inventory
 import TerminalText
 
@@ -26,8 +27,8 @@ package struct ZoneFileReader {
     private static let archiveMark = Array("PK\u{3}\u{4}".utf8)
 
     /// Reads the zone file at `path` with its includes; "-" is standard input, which cannot include
-    /// files. The result is UTF-8, whatever the file's encoding, and ends with a comment that names
-    /// the zone if the file's name does.
+    /// files and is not decoded. The result ends with a comment that names the zone if the file's
+    /// name does.
     package static func read(_ path: String, ifTooLarge: ControlError? = nil) throws(ControlError)
         -> [UInt8]
     {
@@ -41,7 +42,12 @@ package struct ZoneFileReader {
     }
 
     private mutating func text(of path: String, depth: Int) throws(ControlError) -> [UInt8] {
-        let octets = try PlainText.octets(of: try content(of: path))
+        var octets = try content(of: path)
+        if path != "-" { octets = TextFile.utf8(octets) }
+        // The agent checks the first file, which may be a list or a workbook.
+        if depth > 0, !PlainText.isOctets(zone: octets) {
+            try PlainText.require(octets, file: path)
+        }
         guard folder != nil, !octets.starts(with: Self.archiveMark),
             octets.contains(UInt8(ascii: "$"))
         else { return octets }
@@ -102,25 +108,32 @@ package struct ZoneFileReader {
     // MARK: Files
 
     /// The real path of a file that another one includes. Name servers resolve such names from a
-    /// folder of their own, mostly a parent of the file's, so parent folders are tried too. In any
-    /// case the file must be in the first file's folder or below.
+    /// folder of their own, mostly a parent of the file's, so parent folders are tried too, and the
+    /// name must fit only one file. That must be in the first file's folder or below.
     private func included(
         _ words: [String], in path: String, line: Int
     ) throws(ControlError) -> String {
         let name = words[0].filter { $0 != "\"" }
         let folder = folder ?? "/"
-        var start = Self.folder(of: path) ?? folder
-        while true {
-            let file = Self.realPath(name.hasPrefix("/") ? name : "\(start)/\(name)")
-            if let file, Self.isFile(file), file.hasPrefix(folder == "/" ? "/" : folder + "/") {
-                return file
-            }
-            guard start != "/", !name.hasPrefix("/") else { break }
-            start = Self.folder(of: start) ?? "/"
+        let starts = sequence(first: Self.folder(of: path) ?? folder) {
+            $0 == "/" ? nil : Self.folder(of: $0)
         }
-        throw .invalid(
-            "\(path), line \(line): $INCLUDE \(name): there is no such file in \(folder) or below",
-            remedy: "copy it there, or put its records into \(path)")
+        let paths = name.hasPrefix("/") ? [name] : starts.map { "\($0)/\(name)" }
+        let files = Set(paths.compactMap(Self.realPath)).sorted().filter {
+            Self.isFile($0) && $0.hasPrefix(folder == "/" ? "/" : folder + "/")
+        }
+        let place = "\(path), line \(line): $INCLUDE \(name)"
+        guard let file = files.first else {
+            throw .invalid(
+                "\(place): there is no such file in \(folder) or below",
+                remedy: "copy it there, or put its records into \(path)")
+        }
+        guard files.count == 1 else {
+            throw .invalid(
+                "\(place) may mean \(files.joined(separator: " or "))",
+                remedy: "write the whole path of the one that your name server reads")
+        }
+        return file
     }
 
     private static func isFile(_ path: String) -> Bool {

@@ -1,4 +1,4 @@
-/* Reduces the process's memory. */
+/* Reduces the process's memory, and makes files in it. */
 #pragma once
 
 /* Lets all threads share one malloc arena: each further one keeps megabytes that it hardly uses.
@@ -12,6 +12,9 @@ void pipam_memory_trim(void);
    in the system's cache, from where those in use are mapped again. Most were needed only at the
    start. */
 void pipam_memory_forget_code(void);
+
+/* A descriptor of a new file in memory that holds these octets (memfd_create(2)), or -1. */
+int pipam_memory_file(const void *octets, long count);
 
 /* Prefetches memory into the processor's cache without waiting. Any address is allowed. */
 static inline void pipam_memory_prefetch(const void *address)

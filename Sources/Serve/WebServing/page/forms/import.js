@@ -60,22 +60,38 @@ function columnRoles() {
 }
 
 /**
+ * A copy of a file, as UTF-8 if the browser can decode it. Any other keeps its bytes: the server
+ * reads a workbook, and says what is wrong with the rest.
+ * @param {Blob} file
+ */
+async function copyOf(file) {
+  const bytes = new Blob([await file.arrayBuffer()]);
+  const reader = new FileReader();
+  await new Promise((resolve) => {
+    reader.onloadend = resolve;
+    reader.readAsText(bytes, 'utf-8');
+  });
+  const text = reader.result;
+  return typeof text === 'string' && !text.includes('\uFFFD') ? new Blob([text]) : bytes;
+}
+
+/**
  * @param {Blob} content
  * @param {ReturnType<typeof columnRoles>} roles
  * @returns {Promise<import('../dialog.js').Preview>}
  */
 async function preview(content, roles) {
   if (!content.size) throw new Failure(400, { error: 'paste some rows, or choose a file' });
-  if (content.size > MOST_BYTES) {
-    const start = await content.slice(0, 1024).text();
+  // A copy, so that what is imported is what was shown.
+  const copy = content.size > MOST_BYTES ? content : await copyOf(content);
+  if (copy.size > MOST_BYTES) {
+    const start = await copy.slice(0, 1024).text();
     const remedy = /<opnsense|<pfsense|BEGIN config\.xml/.test(start)
       ? 'download it again without the data of its graphs: ' +
         'tick “Do not backup RRD data” in OPNsense, “Skip RRD data” in pfSense'
       : 'split it, and import its parts one after the other';
     throw new Failure(413, { error: 'that is more than 4 MiB, the limit of an import', remedy });
   }
-  // A copy, so that what is imported is what was shown.
-  const copy = new Blob([await content.arrayBuffer()]);
   const columns = roles.choices();
   /** @type {EditAnswer} */
   const shown = await post('/v1/addresses/import', copy, { dry_run: true, columns });
