@@ -72,4 +72,13 @@ import Testing
         #expect(list.hosts.map { $0.note + $0.spareNote } == [#"\A3\F3d\9F"#, "5 €, paid"])
         #expect(list.report.listed.map(\.line) == [2, 5])
     }
+
+    @Test func escapesInASettingThatIsNotReadDoNoHarm() throws {
+        let export = #"""
+            /ip dhcp-server lease
+            add address=10.0.0.1 comment=tv mac-address=00:00:5E:00:53:01 server="B\FCro"
+            """#
+        let list = try HostList(addressesIn: Array(export.utf8))
+        #expect(list.hosts.count == 1 && list.report.listed.isEmpty)
+    }
 }

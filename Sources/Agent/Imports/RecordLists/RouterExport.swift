@@ -186,16 +186,17 @@ extension RouterExport {
     private static let quote = UInt8(ascii: "\"")
 
     /// Reports an entry with escapes of a code page, which WinBox writes and the export does not
-    /// name. Returns whether it can be used, which it can if only its comment has them.
+    /// name. Returns whether it can be used, which it can unless its name or data has them.
     private mutating func admitsEscapes(in entry: String, line: Int) -> Bool {
         let keys = Self.values(of: entry).filter { String(validating: $1, as: UTF8.self) == nil }
             .keys
-        if let key = keys.sorted().first(where: { $0 != "comment" }) {
+        if let key = (["name"] + Self.forms.map(\.target)).first(where: keys.contains) {
             warn("the entry is left out, since the escapes in its \(key) are not UTF-8", line: line)
             return false
         }
+        guard keys.contains("comment") else { return true }
         let reason = "the escapes in the comment are not UTF-8, and stay as they are written"
-        if !keys.isEmpty { omissions.append(ZoneText.Remark(line: line, reason: reason)) }
+        omissions.append(ZoneText.Remark(line: line, reason: reason))
         return true
     }
 
