@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """An upgrade mends the files that only earlier versions read, and keeps the originals.
 
-Needs root, and a mount namespace of its own, in which /etc is replaced.
+Needs root, and a mount namespace of its own, in which /etc and /var/lib are replaced.
 """
 
 import os
 import pathlib
+import shlex
 import shutil
 import subprocess
 import tempfile
@@ -16,6 +17,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 OWN = pathlib.Path("/etc/pipam")
 SHARED = pathlib.Path("/etc/pve/pipam/cluster.toml")
 SECRETS = pathlib.Path("/etc/pve/priv/pipam")
+KEPT = pathlib.Path("/var/lib/pipam/secrets")
 DROP_IN = pathlib.Path("/etc/systemd/system/pipam.service.d/own.conf")
 PEM = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
 VALUE = 'a = "Łódź # 5 €"\n'
@@ -40,6 +42,8 @@ SETTINGS: list[tuple[bytes, str | None]] = [
     (f"```\n{VALUE}".encode("utf-8-sig"), f"\n{VALUE}"),
     ("```\r\na = 1\r\n```".encode("utf-16"), "\r\na = 1\r\n"),
     (b"// B\xfcro\n{}", "// B?ro\n{}"),
+    (b"\xef\xbb\xbf// B\xfcro\n{}", "\ufeff// B?ro\n{}"),
+    ("# нёё\n".encode("cp1251") + "# 😀\n".encode(), "# ???\n# 😀\n"),
     (b"```\ra = 1 # \xfc\rb = 2\r```", "\na = 1 # ?\nb = 2\n"),
     ("b = '#' # Сеть\n".encode("cp1251") + "# €\n".encode(), "b = '#' # ????\n# €\n"),
 ]
@@ -51,11 +55,21 @@ NAMED: Files = {
     OWN / "key.pem": (PEM.encode("utf-16-be"), PEM),
     OWN / "unused": ("secret".encode("utf-16-le"), None),
     OWN / "shared.json": (b'```\n{"ca_file": "marked.pem"}', '\n{"ca_file": "marked.pem"}'),
-    OWN / "marked.pem": (PEM.encode("utf-16"), None),
+    OWN / "marked.pem": (f"Łódź\n{PEM}".encode("utf-16"), None),
     SECRETS / "tsig-router": ("secret".encode("utf-16-le"), "secret"),
     DROP_IN: (b"[Service]\nLoadCredential=netbox-token:/etc/pipam/credential\n", None),
     OWN / "credential": ("secret".encode("utf-16-le"), "secret"),
 }
+# Ways to name /etc/pipam/my key.
+NAMING = [
+    "# a\rkey_file = 'my key'\r",
+    'key_file = """my key"""\n',
+    "key_file = my key # a\r\n",
+    "key_file:\n  my key\n",
+    "ca_file:\nkey_file: my key\n",
+    "key_file: >-\n  my key\n",
+]
+SECRET = ("secret".encode("utf-16-le"), "secret")
 
 
 def run(*command: str | pathlib.Path) -> None:
@@ -96,6 +110,47 @@ def is_mended(files: Files) -> None:
     check("a second time", mend(), "")
 
 
+def follows_names() -> None:
+    for text in NAMING:
+        is_mended({OWN / "config.toml": (text.encode(), None), OWN / "my key": SECRET})
+    other = SHARED.with_name("other.toml")
+    for option in (f"-c {other}", f'--config "{other}"', f"--config={other}"):
+        files: Files = {
+            DROP_IN: (f"[Service]\nExecStart=/usr/bin/pipam run {option}\n".encode(), None),
+            other: (b"```\nkey_file = 'a'", "\nkey_file = 'a'"),
+            other.with_name("a"): SECRET,
+            OWN / "config.toml": (b"key_file = 'b'", None),
+            OWN / "b": SECRET,
+        }
+        is_mended(files)
+
+
+def may_start() -> bool:
+    """Runs the unit's command for what is left to mend, with an agent that would refuse it."""
+    unit = (ROOT / "systemd/pipam.service").read_text().replace("\\\n", "")
+    line = next(line for line in unit.splitlines() if "mend-settings" in line)
+    line = line.removeprefix("ExecStartPre=+").replace("/usr/bin/pipam", "false")
+    words = shlex.split(line.replace("/usr/libexec/pipam", str(ROOT / "packaging")))
+    return subprocess.run(words, capture_output=True, check=False).returncode == 0
+
+
+def is_mended_at_a_start() -> None:
+    token = SECRETS / "netbox-token"
+    lay_out({token: SECRET})
+    check("a start without an upgrade", (may_start(), token.read_bytes()), (True, SECRET[0]))
+    KEPT.mkdir(parents=True)
+    shutil.copy(token, KEPT)
+    os.chown(KEPT, 33, 33)
+    for mount in (("-t", "tmpfs", "away"), ("--bind", "-o", "ro", "/etc/pve")):
+        lay_out({token: SECRET})
+        run("mount", *mount, "/etc/pve")
+        mend(1)
+        check("a start while it cannot be written", may_start(), False)
+        run("umount", "/etc/pve")
+        check("a later start", (may_start(), token.read_bytes()), (True, b"secret"))
+        check("what is left in /etc/pipam", list(OWN.iterdir()), [])
+
+
 def without_quorum() -> None:
     for path, status in ((SHARED, 0), (SECRETS / "netbox-token", 1)):
         lay_out({path: (b"```\na = 1\n```\n", None)})
@@ -109,10 +164,13 @@ def main() -> None:
     check("the script is the first process of its namespaces", os.getpid(), 1)
     with tempfile.TemporaryDirectory() as folder:
         run("mount", "--bind", folder, "/etc")
+        run("mount", "-t", "tmpfs", "state", "/var/lib")
         for file in SETTINGS:
             is_mended({OWN / "config.toml": file, SHARED: file})
         is_mended(NAMED)
+        follows_names()
         without_quorum()
+        is_mended_at_a_start()
 
 
 if __name__ == "__main__":
