@@ -137,6 +137,39 @@ import Testing
     }
 
     @Test(arguments: [
+        "1. 10.0.0.2 nas\n2. tv: 10.0.0.3", "- **nas**: 10.0.0.2, cellar\n- tv - 10.0.0.3 hall",
+        "- nas 10.0.0.2 00:00:5e:00:53:01\n\n    tv    10.0.0.3    hall",
+        "```\nServers\n-------\nnas 10.0.0.2\ntv 10.0.0.3\n```\nSee 10.0.0.9",
+        "```\nnas 10.0.0.2\ntv 10.0.0.3\nping 10.0.0.9\n```\n- Note: 10.0.0.8 is gone",
+    ])
+    func aListMayStandBesideACodeBlock(list: String) throws {
+        #expect(try read("# Plan\n\(list)\n```sh\nls\n```") == ["10.0.0.2 nas", "10.0.0.3 tv"])
+    }
+
+    @Test(arguments: ["10.0.0.2 nas", "```\n10.0.0.2 nas\n```", "|IP|Name|\n|-|-|\n|10.0.0.2|nas|"])
+    func aMistypedAddressIsListedUnlikeAVersion(list: String) throws {
+        let text = "# Proxmox 8.2.4. Since 10.03.2025, 10:30:00\n- tv: 10.0.0.300\n\n\(list)"
+        #expect(
+            try HostList(addressesIn: Array(text.utf8)).report.warnings == [
+                "line 2: \"- tv: 10.0.0.300\" is left out, since it has no valid IP address"
+            ])
+    }
+
+    @Test(arguments: ["ip-10-20-30-40", "pc-01-02-03-04", "ad-01-02-03-04", "vm-10-20-30-40-50"])
+    func aNameWithDashesIsNoMACAddress(name: String) throws {
+        #expect(try read("dhcp-host=aa-00-5e-00-53-01,\(name),10.0.0.2") == ["10.0.0.2 \(name)"])
+    }
+
+    @Test(arguments: [
+        #"[{"name": "nas", "ip": "10.0.0.2", "mac": "n/a", "note": "-", "comment": "big"}]"#,
+        "name,type,value,notes,comment\nnas,A,10.0.0.2,-,big",
+    ])
+    func aFillerIsNoNote(text: String) throws {
+        let hosts = try HostList(addressesIn: Array(text.utf8)).hosts
+        #expect(hosts.map { $0.mac + $0.note + $0.spareNote } == ["big"])
+    }
+
+    @Test(arguments: [
         "Name,IP\n\"nas,10.0.0.2", "IP,Name,Note\n10.0.0.2,nas,\"big\n10.0.0.3,tv,",
         "IP;Name\n10.0.0.2;\"nas\nand more\nand more", "IP,Name\n\"nas\n10.0.0.3,tv",
     ])

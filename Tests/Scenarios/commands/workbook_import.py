@@ -132,6 +132,15 @@ def reads_merged_cells(node: Node) -> None:
     run(node, "undo")
 
 
+def a_section_title_is_no_name(node: Node) -> None:
+    file = node.directory / "sections.xlsx"
+    table = rows("VLAN,Name,IP,Notes", "Servers,,10.0.5.1", "5,files,10.0.5.50")
+    file.write_bytes(workbook(LAN=table + merged("A2:B2", "C2:D2")))
+    says(run(node, "address", "import", file), "line 2: 10.0.5.1 is left out")
+    check("a host of the title", "servers" in run(node, "address", "export"), False)
+    run(node, "undo")
+
+
 def merged_cells_count_in_each_row(node: Node, seed: int) -> None:
     """Each cell has its own word, which each row that shows it has to store or list."""
     chance, file = random.Random(seed), node.directory / "words.xlsx"
@@ -186,6 +195,7 @@ def main() -> None:
         wait("the guest", lambda: "proxy.lab.example" in node.ctl("guest", "list"))
         reads(node)
         reads_merged_cells(node)
+        a_section_title_is_no_name(node)
         for seed in range(4):
             merged_cells_count_in_each_row(node, seed)
         reads_what_is_shown(node)

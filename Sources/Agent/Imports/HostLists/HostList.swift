@@ -81,11 +81,25 @@ package struct HostList: Sendable {
 
     /// Reports each of these lines as left out if it has an address and is not accounted for yet.
     mutating func leaveOut(_ lines: [(line: Int, address: String?)], since reason: String) {
-        let known = Set(
-            hosts.map(\.line) + records.map(\.line) + mistakes.map(\.line) + report.lines)
+        let known = knownLines
         for case (let line, let address?) in lines where !known.contains(line) {
             report.leaveOut(address, line: line, since: reason)
         }
+    }
+
+    /// Reports the lines of Markdown that have only a mistyped address, and are not accounted for.
+    private mutating func leaveOutMistyped(in lines: [(Int, String)]) {
+        let known = knownLines
+        for (line, text) in lines
+        where !known.contains(line) && HostsLine.lacksAddress(text, inProse: true) {
+            report.leaveOut(text: text, line: line, since: Self.noValidAddress)
+        }
+    }
+
+    private static let noValidAddress = "it has no valid IP address"
+
+    private var knownLines: Set<Int> {
+        Set(hosts.map(\.line) + records.map(\.line) + mistakes.map(\.line) + report.lines)
     }
 
     private mutating func findRanges(in rows: some Sequence<(line: Int, cells: [String])>) {
@@ -143,6 +157,7 @@ package struct HostList: Sendable {
             reason = "the line is a comment, or not an address with its names"
         }
         leaveOut(unread.map { ($0, AddressCell.firstAddress(in: $1)) }, since: reason)
+        if isDocument { leaveOutMistyped(in: unread) }
         findRanges(in: zip(1..., lines).lazy.map { ($0, [$1]) })
     }
 
@@ -172,7 +187,7 @@ package struct HostList: Sendable {
         if let line {
             add(line.host, at: [line.address], with: line.host.texts)
         } else if HostsLine.lacksAddress(text) {
-            report.leaveOut(text: text, line: number, since: "it has no valid IP address")
+            report.leaveOut(text: text, line: number, since: Self.noValidAddress)
         }
         if line?.isRegular != true, !isDocument {
             let reason = "expected an address and a name, such as: 192.0.2.1 nas"

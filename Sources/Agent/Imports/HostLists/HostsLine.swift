@@ -57,12 +57,20 @@ struct HostsLine {
                 || host.names.prefix(2).contains { $0.dropLast().contains(".") })
     }
 
-    /// Whether a line is about a host, but has only a mistyped address or a MAC address.
-    static func lacksAddress(_ line: String) -> Bool {
+    /// Whether a line is about a host, but has only a mistyped address or, outside prose, a MAC
+    /// address.
+    static func lacksAddress(_ line: String, inProse: Bool = false) -> Bool {
         AddressCell.firstAddress(in: line) == nil
             && line.split { $0.isWhitespace || $0 == "," }.map(String.init).contains {
-                AddressCell.looksLikeAddress($0) || CellText.looksLikeMAC($0)
+                CellText.looksLikeMAC($0) ? !inProse : isMeantAsAddress($0)
             }
+    }
+
+    /// Whether the word looks like an address, and not like a version, a date or a time.
+    private static func isMeantAsAddress(_ word: String) -> Bool {
+        AddressCell.looksLikeAddress(word)
+            && (word.split { $0 == "." || $0 == ":" }.count > 3 || word.contains("::")
+                || ["10.0.", "172.", "192."].contains(where: word.hasPrefix))
     }
 
     private static func withoutMarkup(_ word: String) -> String {

@@ -40,14 +40,17 @@ struct DocumentFields {
             "comment", "comments", "description", "descr", "note", "notes", "remark", "remarks",
             "location", "room",
         ]
-        .compactMap { text([$0]) }
+        .compactMap(filled)
     }
 
     /// The MAC addresses of the record's device, as they are written.
     var macs: [String] {
-        ["hwaddress", "mac", "macaddress", "hwaddr"].compactMap { text([$0]) }.filter {
-            !$0.isEmpty
-        }
+        ["hwaddress", "mac", "macaddress", "hwaddr"].compactMap(filled)
+    }
+
+    /// The text under a key, unless it is empty or a filler such as "n/a".
+    private func filled(_ key: String) -> String? {
+        text([key]).flatMap { CellText.isBlank($0, isUsed: true) ? nil : $0 }
     }
 
     /// The record is switched off.

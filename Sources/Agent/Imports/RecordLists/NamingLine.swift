@@ -85,9 +85,14 @@ struct NamingLine {
         }
     }
 
-    /// Whether a word was meant as a MAC address. dnsmasq also accepts dashes in one.
+    /// Whether a word was meant as a MAC address. dnsmasq also accepts dashes in one, but
+    /// "ip-10-20-30-40" is a name.
     private static func isMAC(_ word: String) -> Bool {
-        let isDashed = word.count { !$0.isHexDigit && $0 != "-" } < 3
+        let groups = word.split(separator: "-")
+        let isDashed =
+            word.allSatisfy { $0.isHexDigit || $0 == "-" } && word.first?.isNumber == true
+            || groups.count == 6 && groups.allSatisfy { $0.count == 2 }
+                && word.count { !$0.isHexDigit && $0 != "-" } < 2
         return CellText.looksLikeMAC(isDashed ? word.replacing("-", with: ":") : word)
     }
 

@@ -10,10 +10,10 @@ struct MarkdownNotes {
 
     /// The languages of blocks with commands.
     private static let shells = ["sh", "bash", "zsh", "shell", "console", "powershell", "cmd"]
-    /// The commands that are usually followed by an address.
+    /// The commands and imperatives that are usually followed by an address.
     private static let commands = [
         "ping", "ping6", "ssh", "dig", "nslookup", "curl", "wget", "telnet", "nmap", "traceroute",
-        "tracert", "mtr", "nc", "arping", "whois",
+        "tracert", "mtr", "nc", "arping", "whois", "scp", "showmount", "see", "open", "visit",
     ]
 
     /// The words that go on a sentence which begins with an address.
@@ -81,26 +81,42 @@ struct MarkdownNotes {
         return hasRows || text.openQuoteLine == header.line + 1 ? text : nil
     }
 
-    /// Whether each line of a code block is a host, so that its name may also stand first.
+    /// Whether most lines of a code block are hosts, so that their names may also stand first.
     private static func isList(_ block: ArraySlice<String>) -> Bool {
-        block.filter { !$0.allSatisfy(\.isWhitespace) && !HostsLine.isComment($0) }.allSatisfy {
+        let lines = block.filter { $0.contains(where: \.isLetter) && !HostsLine.isComment($0) }
+        let hosts = lines.count {
             HostsLine.beginsWithAddress($0) || HostsLine($0, number: 0).map(isDevice) == true
         }
+        return 2 * hosts > lines.count
     }
 
     /// Whether a line is a host rather than a sentence or command with an address.
     private static func isHost(_ text: String, inProse: Bool, inList: Bool) -> Bool {
         guard let line = HostsLine(text, number: 0) else { return false }
         var words = text.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace).map(String.init)
-        if ["-", "*", "+"].contains(words.first) { words.removeFirst() }
+        let isItem = words.first.map(isBullet) == true
+        if isItem { words.removeFirst() }
+        words.removeAll { $0 == line.host.mac }
         let after = words.drop { !$0.contains(line.address) }.dropFirst()
         let isLabelled = after.first.map { HostsLine.isDash($0) || $0.hasPrefix("(") } ?? false
         guard words.first == line.address else {
-            return inProse ? isDevice(line) && (after.isEmpty || isLabelled) : inList
+            guard isDevice(line) else { return false }
+            guard inProse else { return inList }
+            let before = text.split(separator: line.address).first ?? ""
+            let isSetOff =
+                before.hasSuffix("  ") || before.hasSuffix("\t") || !line.host.mac.isEmpty
+                || isItem && before.last { !" *`".contains($0) }.map(":-–=".contains) == true
+            return after.isEmpty || isLabelled || isSetOff && !verbs.contains(after.first ?? "")
         }
         let isSentence = after.count > 1 && verbs.contains(words[1])
         let isPlain = after.count < 4 && words.last?.hasSuffix(".") == false
         return line.isUnmistakable || !isSentence && (!inProse || isLabelled || isPlain)
+    }
+
+    /// Whether the word begins an item of a list, as "-" and "1." do.
+    private static func isBullet(_ word: String) -> Bool {
+        ["-", "*", "+"].contains(word)
+            || word.count > 1 && [".", ")"].contains(word.drop(while: \.isNumber))
     }
 
     /// Whether the word before the address is neither a command nor a setting.

@@ -31,6 +31,7 @@ struct RecordRow {
         // Infoblox may name a PTR record by its address.
         if name.isEmpty, type.uppercased() == "PTR" { name = cell(.address) }
         let notes = (columns[.note] + columns[.mac].dropFirst()).map { row[$0] }
+            .filter { !CellText.isBlank($0, isUsed: true) }
         var record = ListedRecord(
             line: row.line, name: CellText.wholeName(name, in: cell(.domain)), type: type,
             ttl: cell(.ttl), numbers: [.priority, .weight, .port].map(cell).filter { !$0.isEmpty },

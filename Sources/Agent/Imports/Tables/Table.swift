@@ -49,14 +49,16 @@ struct Table {
 
     var width: Int { rows.reduce(titles.count) { max($0, $1.cells.count) } }
 
-    /// The row with the text of each merged cell in the first used column that the cell covers.
-    /// A title that reaches down from the header is no value.
+    /// The row with the text of each merged cell in the column where that begins. From an unused
+    /// column, as with the title of a section, the text can only become a note. A title that
+    /// reaches down from the header is no value.
     func unmerged(_ row: Row, _ columns: TableColumns) -> Row {
         guard !row.merged.isEmpty else { return row }
         var cells = columns.titles.indices.map { row[$0] }
         for cell in row.merged where titles.isEmpty || row.line - cell.rowsAbove > line {
             let used = cell.columns.clamped(to: cells.indices).first {
-                columns.roles[$0] ?? .unused != .unused
+                let role = columns.roles[$0] ?? .unused
+                return $0 == cell.columns.lowerBound ? role != .unused : role == .note
             }
             if let used, cells[used].isEmpty { cells[used] = cell.text }
         }

@@ -110,9 +110,8 @@ struct EntryImport {
             let names = joined.filter { records[$0]?.contains(address.address.octets) == true }
             guard !names.isEmpty else { continue }
             let holder = draft.holder.map { " \($0.phrase), and" } ?? ""
-            recorded.append(
-                "\(address)\(holder) gets records for \(names.map(\.owner).sample(Self.joinedLimit))"
-            )
+            let sample = names.map(\.owner).sample(Self.joinedLimit)
+            recorded.append("\(address)\(holder) gets records for \(sample)")
         }
         let start = "rows with the same address count as one device"
         let end = "; if they are different devices, give each its own address"
