@@ -144,6 +144,14 @@ compare-test: servers ## Compare two versions on random commands (OLD and NEW as
 	PIPAM_PROGRAMS='$(dir $(NEW))' .build/servers/bin/python -B \
 	    Tests/Scenarios/upgrades/random_commands.py '$(dir $(OLD))' $(ARGS)
 
+.PHONY: directories-test
+directories-test: servers ## Open data directories that releases write at random (OLD=their folders; root)
+	@[ -n "$(OLD)" ] || { echo 'name the folders of released programs, as OLD="A B ..."' >&2; exit 2; }
+	.build/servers/bin/python -B Tests/Scenarios/upgrades/write_directories.py \
+	    .build/directories $(OLD) $(ARGS)
+	PIPAM_PROGRAMS='$(dir $(or $(NEW),.build/debug/pipam))' .build/servers/bin/python -B \
+	    Tests/Scenarios/upgrades/released_directories.py .build/directories
+
 .PHONY: netbox-test
 netbox-test: BUILD_PACKAGES += debhelper
 netbox-test: servers $(PROGRAMS) ## Test against a real NetBox (ARGS="--guests 60 --rounds 5" for less)

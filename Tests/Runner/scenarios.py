@@ -208,6 +208,7 @@ SCENARIOS = [
     script("release_notes", before=ISOLATED, needs=("servers",)),
     script("released_answers", before=ISOLATED),
     script("released_commands", before=ISOLATED, seconds=200),
+    script("released_directories", seconds=60, computes=True),
     script("released_marks"),
     script("released_members"),
     script("released_state", seconds=400),

@@ -26,6 +26,9 @@ class ReleasedAgent(Control):
     A state that has a `time` of its own in expected.json gets that.
     """
 
+    # The folder of the programs that it runs.
+    programs = PROGRAMS
+
     def __init__(self, archive: pathlib.Path, state: str | None, configuration: str):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="pipam-released-"))
         super().__init__(self.folder / "control.sock", PROGRAMS / "pipamctl")
@@ -75,7 +78,7 @@ class ReleasedAgent(Control):
         with open(self.folder / "log", "ab") as log:
             # libfaketime disturbs the first program that it is in.
             self.process = subprocess.Popen(
-                ["env", PROGRAMS / "pipam", "run", "--config", self.configuration],
+                ["env", self.programs / "pipam", "run", "--config", self.configuration],
                 env=os.environ | clock,
                 stderr=log,
             )

@@ -105,8 +105,11 @@ LARGE_IMPORT = "seq 101 220 | sed 's/.*/10.0.6.& d&/' > list; pipamctl address i
 REPETITIONS = 0.2
 
 
-def expand(text: str, dice: random.Random) -> str:
-    return re.sub(r"<(\w+)>", lambda word: expand(dice.choice(GRAMMAR[word[1]]), dice), text)
+def expand(text: str, dice: random.Random, grammar: dict[str, list[str]] = GRAMMAR) -> str:
+    def drawn(word: re.Match) -> str:
+        return expand(dice.choice(grammar[word[1]]), dice, grammar)
+
+    return re.sub(r"<(\w+)>", drawn, text)
 
 
 def sequence(seed: int, length: int) -> list[str]:
