@@ -136,7 +136,7 @@ mixed-test: servers ## Test a cluster that mixes etcd 3.4 and 3.5 (OLD=pipam of 
 .PHONY: upgrade-test
 upgrade-test: servers ## Upgrade a cluster under queries (OLD=pipam of the release before NEW=of this one)
 	@[ -n "$(OLD)" ] && [ -n "$(NEW)" ] || { sed -n '2,20p' Tests/Scenarios/upgrades/upgrade_cluster.py; exit 2; }
-	.build/servers/bin/python Tests/Scenarios/upgrades/upgrade_cluster.py --old '$(OLD)' --new '$(NEW)'
+	.build/servers/bin/python Tests/Scenarios/upgrades/upgrade_cluster.py --old '$(OLD)' --new '$(NEW)' $(ARGS)
 
 .PHONY: compare-test
 compare-test: servers ## Compare two versions on random commands (OLD and NEW as above, ARGS="--seeds 1-200"; root)

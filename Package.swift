@@ -76,6 +76,7 @@ let core: [Target] = [
     module(
         "Core/ClusterState", "Problems", "Inventory", "Planning", "Records", "Zones",
         "ClusterMessages", protobuf, settings: memorySafe),
+    module("Core/Migration", "Inventory", "Records", "Zones", "ClusterState", settings: memorySafe),
 ]
 
 /// Targets that each talk to one outside system: Proxmox, DNS clients, providers or other members.
@@ -194,7 +195,7 @@ let agent: [Target] = [
         "Agent/StateStorage", "Problems", "Documents", "NodeEnrolment", "GuardedFiles", "Inventory",
         "Planning",
         "Records", "Zones", "ClusterState", "Consensus", "Control", "ControlServing", "HTTPClient",
-        "OpenSSL", "TerminalText", "Threads", "CSystemCalls", log),
+        "Migration", "OpenSSL", "TerminalText", "Threads", "CSystemCalls", log),
     module(
         "Agent/AddressAllocation", "Problems", "StateStorage", "Inventory", "Planning",
         "ClusterState", "Threads", log, lifecycle),
@@ -293,7 +294,7 @@ let tests: [Target] = [
     suite("Core/ZonesTests", "Inventory", "Planning", "Records", "Zones", "TestSupport"),
     suite(
         "Core/ClusterStateTests", "Inventory", "Planning", "Records", "Zones", "ClusterState",
-        "Problems", "TestSupport"),
+        "Migration", "Problems", "TestSupport"),
     // Hosts, a log and a small cluster for the tests of the agent's targets.
     .target(
         name: "AgentTestSupport",
@@ -333,8 +334,8 @@ let tests: [Target] = [
         "Agent/GuestObservationTests", "Problems", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory",
         "Records", "Zones", "ClusterState", "Proxmox", "HostNetwork", "Bridging", "Operations",
-        "TestSupport",
-        "Control", "ControlServing", "ZonePublishing", "AgentTestSupport", log),
+        "Migration", "TestSupport", "Control", "ControlServing", "ZonePublishing",
+        "AgentTestSupport", log),
     suite(
         "Agent/ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy",
         "AddressAllocation", "Planning", "StateStorage", "Threads", "AgentTestSupport"),

@@ -162,7 +162,7 @@ final class Commands: StateMachine {
         state.withLock { $0.expected[ticket] = done }
     }
 
-    func apply(_ entries: [CommittedEntry]) {
+    func apply(_ entries: [CommittedEntry]) -> SnapshotNeed {
         let done = state.withLock { state in
             var done: [@Sendable () -> Void] = []
             for entry in entries {
@@ -175,9 +175,10 @@ final class Commands: StateMachine {
             return done
         }
         for call in done { call() }
+        return .whenDue
     }
 
-    func capture() -> SnapshotCapture {
+    func capture() -> SnapshotCapture? {
         let state = state.withLock { ($0.index, Array($0.kept.values)) }
         let rest = Mutex(state.1[...])
         return SnapshotCapture(appliedIndex: state.0) { rest.withLock { $0.popFirst() } }

@@ -47,6 +47,7 @@ enum ImportRules {
                 "Problems", "Inventory", "Planning", "Records", "Zones", "ClusterMessages",
                 "SwiftProtobuf",
             ]),
+        Target(.core, "Migration", ["Inventory", "Records", "Zones", "ClusterState"]),
         Target(.observe, "ProxmoxGuests", ["Inventory"]),
         Target(
             .observe, "Proxmox",
@@ -180,7 +181,7 @@ enum ImportRules {
                 "Problems", "Documents", "NodeEnrolment", "GuardedFiles", "Inventory", "Planning",
                 "Records",
                 "Zones", "ClusterState", "Consensus", "Control", "ControlServing", "HTTPClient",
-                "OpenSSL", "TerminalText", "Threads", "CSystemCalls", "Logging",
+                "Migration", "OpenSSL", "TerminalText", "Threads", "CSystemCalls", "Logging",
             ]),
         Target(
             .agent, "AddressAllocation",

@@ -35,7 +35,7 @@ package struct AddressClaims: Sendable {
         guard !entries.isEmpty, request.strategy != .onlyHeld else {
             return try await submit(.claim(request))
         }
-        guard let giver = await giver(in: request.pool, entries) else {
+        guard let giver = giver(in: request.pool, entries) else {
             return try await choose(request, entries).receipt
         }
         try await checkPause()
@@ -88,7 +88,7 @@ package struct AddressClaims: Sendable {
         guard !entries.isEmpty, !(await stateStore.read { $0.isAllocated(scoped) }) else {
             return true
         }
-        guard await giver(in: pool, entries) != nil else {
+        guard giver(in: pool, entries) != nil else {
             return try await !isHeld(address, in: pool)
         }
         let receipt = try await claim(
@@ -102,7 +102,7 @@ package struct AddressClaims: Sendable {
     /// Creates the address of a claim that a reservation made, where a server gives out addresses.
     /// `false` if somebody else holds it there.
     package func allocate(_ claim: Claim) async throws(ClaimFailure) -> Bool {
-        guard let giver = await giver(in: claim.pool, try entries()) else { return true }
+        guard let giver = giver(in: claim.pool, try entries()) else { return true }
         return try await isMade(claim, giver)
     }
 
@@ -252,9 +252,7 @@ package struct AddressClaims: Sendable {
             key: request.key, sinceSeconds: clock())
         let begun = try await submit(.allocate(.begin(allocation)))
         guard begun.outcomes.first?.refusal == nil else { return .refused(begun) }
-        let label = AddressLabel(
-            allocation.number, for: request.holder,
-            isRecorded: await stateStore.read(\.rules.marksDescriptions))
+        let label = AddressLabel(allocation.number, for: request.holder)
         let made: AllocatedAddress?
         do throws(ProviderError) {
             made = try await giver.allocate(address, in: request.pool, as: label)
@@ -288,11 +286,10 @@ package struct AddressClaims: Sendable {
 
     /// Withdraws a claim whose address was never sent to its client.
     package func withdraw(_ claim: Claim) async throws(ClaimFailure) {
-        let remembers = await stateStore.read(\.rules.tiesClaimsToGuests)
         _ = try await submit(
             .settleClaim(
                 ClaimSettlement(
-                    remembers ? .withdraw : .release, pool: claim.pool, key: claim.key,
+                    .withdraw, pool: claim.pool, key: claim.key,
                     grantedAtIndex: claim.grantedAtIndex)))
     }
 
@@ -316,19 +313,16 @@ package struct AddressClaims: Sendable {
         }
     }
 
-    /// The server that gives out addresses of the network; `nil` if there is none, or while a
-    /// member of the cluster does not support this.
-    private func giver(
-        in pool: ClaimPool, _ entries: [AddressServers.Entry]
-    ) async -> (any AddressServer)? {
-        let entry = entries.first { $0.gives(in: pool) }
-        guard let entry, await stateStore.read(\.rules.allocatesOutside) else { return nil }
-        return entry.server
+    /// The server that gives out addresses of the network; `nil` if there is none.
+    private func giver(in pool: ClaimPool, _ entries: [AddressServers.Entry]) -> (
+        any AddressServer
+    )? {
+        entries.first { $0.gives(in: pool) }?.server
     }
 
     /// Whether an IPAM server gives out the addresses of the network.
     package func isGivenOutByServer(_ pool: ClaimPool) async -> Bool {
-        await giver(in: pool, servers.current ?? []) != nil
+        giver(in: pool, servers.current ?? []) != nil
     }
 
     /// A warning if a network has outgrown its prefix in a server's `claim_networks`.

@@ -126,8 +126,7 @@ package struct ClaimedRows: Sendable {
         }
         // The mark records the description that pipam wrote then, so that an edit still shows.
         let label = AddressLabel(
-            row.label.number, for: FormerRow.key(in: left)?.text ?? row.label.holder,
-            isRecorded: row.label.isRecorded)
+            row.label.number, for: FormerRow.key(in: left)?.text ?? row.label.holder)
         return try await entry.server.takeBack(left, in: row.pool, as: label) ? left.place : nil
     }
 
@@ -171,8 +170,7 @@ package struct ClaimedRows: Sendable {
         return Wanted(
             address: address.address, pool: pool,
             label: AddressLabel(
-                allocation.number, for: claim?.holder ?? "\(allocation.key)",
-                isRecorded: state.rules.marksDescriptions),
+                allocation.number, for: claim?.holder ?? "\(allocation.key)"),
             owner: claim.map { "the claim for \($0.holder)" }
                 ?? own?.name.map { "the entry \($0)" } ?? "an entry",
             isRestored: claim.map { !$0.followsGuest && $0.expiresAtSeconds == nil } ?? true,

@@ -14,20 +14,9 @@ package enum NameServerCheck {
         _ state: borrowing ReplicatedState, _ configuration: Configuration, node: String
     ) -> Problem? {
         guard state.settings.zones.nameServers.isEmpty, !state.zones.zones.isEmpty,
-            let places = places(configuration.nameserver)
+            let places = places(configuration.nameserver),
+            let host = state.hosts.first(where: { $0.name == node })
         else { return nil }
-        let host = state.hosts.first { $0.name == node }
-        let example = places.first ?? host?.addresses.first
-        guard hasNamedHosts(state) else {
-            return Problem(
-                .nameServersUnreachable, .agent,
-                """
-                the NS records name a server without an address, so resolvers that follow them get \
-                no answer
-                """,
-                remedies: [remedy(example).prefixed("upgrade pipam on all hosts, or ")])
-        }
-        guard let host else { return nil }
         return problem(places, host.addresses, host: host.name)
     }
 
@@ -55,12 +44,6 @@ package enum NameServerCheck {
             \(text(places)) only
             """,
             remedies: [remedy(places.first)])
-    }
-
-    /// Whether the default NS records name the Proxmox hosts, rather than a server without an
-    /// address.
-    private static func hasNamedHosts(_ state: borrowing ReplicatedState) -> Bool {
-        state.settings.providers.isEmpty || state.rules.namesHostsBesideProviders
     }
 
     /// The addresses that the name server listens on and that others can reach. Empty if it listens

@@ -31,7 +31,7 @@ extension Problem {
         message: String, lead: Phrase = ""
     ) {
         let explanation = reported.explained.first
-        var remedies =
+        let remedies =
             reported.remedy.isEmpty
             ? []
             : (explanation?.remedies ?? []).map { remedy in
@@ -39,10 +39,6 @@ extension Problem {
                     steps: remedy.steps.map { Phrase($0) },
                     action: remedy.action.flatMap { Action($0) })
             }
-        // An older leader may name no action where this version has one.
-        if !remedies.isEmpty, remedies.allSatisfy({ $0.action == nil }) {
-            remedies[0].action = code.remedies.first?.action
-        }
         self.init(
             code, subject, "\(lead)\(verbatim: explanation?.summary ?? message)",
             details: explanation?.details.map { Phrase($0) }, message: message, remedies: remedies)

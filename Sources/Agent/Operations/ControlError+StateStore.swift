@@ -16,6 +16,10 @@ extension ControlError {
                 "\(error)",
                 remedy: "run this on a host that is still in the pipam cluster; pipamctl status "
                     + "says how this one can join again")
+        case .paused:
+            self = .unavailable(
+                "\(error)",
+                remedy: "upgrade the other hosts" + commandHint("; pipamctl status names them"))
         case .expired:
             self = .unavailable(
                 "\(error)",

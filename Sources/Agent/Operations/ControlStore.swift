@@ -29,6 +29,7 @@ struct ControlStore: Sendable {
         do {
             try await stateStore.catchUp()
         } catch {
+            guard await !stateStore.read(\.isPaused) else { throw .init(.paused) }
             throw .unavailable(
                 "cannot read the cluster's current state: \(error)",
                 remedy: commandHint(
@@ -40,7 +41,6 @@ struct ControlStore: Sendable {
     /// Proposes one command and returns its receipt. An error says whether the command may have
     /// been applied.
     func submit(_ body: Command.Body) async throws(ControlError) -> Receipt {
-        try await admit(body)
         do { return try await stateStore.submit([body], atSeconds: clock()) } catch {
             throw .init(error)
         }
@@ -57,18 +57,12 @@ struct ControlStore: Sendable {
 
     /// Proposes commands and waits until they are applied. Throws if one is refused.
     func propose(_ bodies: [Command.Body]) async throws(ControlError) {
-        for body in bodies { try await admit(body) }
         do { try await stateStore.propose(bodies, atSeconds: clock()) } catch { throw .init(error) }
     }
 
-    /// Throws unless every member can read the command.
-    func admit(_ body: Command.Body) async throws(ControlError) {
-        try Feature.require(for: body, at: await stateStore.read(\.level))
-    }
-
-    /// Throws unless every member has the feature.
-    func require(_ feature: Feature) async throws(ControlError) {
-        try feature.require(at: await stateStore.read(\.level))
+    /// Throws if changes stay paused for an upgrade, so that none is planned against the old state.
+    func awaitUpgrade() async throws(ControlError) {
+        do { try await stateStore.awaitUpgrade() } catch { throw .init(error) }
     }
 }
 

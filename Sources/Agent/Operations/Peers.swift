@@ -110,7 +110,7 @@ struct Peers: ControlHost {
 
     private func encode<Answer>(_ call: ControlCall<Answer>) async throws(ControlError) -> [UInt8] {
         var request = ForwardedRequest(call)
-        request.author = await store.read(\.rules).readable(author: ControlAuthor.current)
+        request.author = ControlAuthor.current
         if request.author?.host.isEmpty ?? false { request.author?.host = nodeName }
         return PeerRequest.control(try request.encoded()).octets
     }

@@ -17,10 +17,7 @@ extension HostProvisioning {
     func renewable(
         _ end: ReservationEnd, in network: HostNetwork
     ) async throws(ProvisioningError) -> ReservationEnd {
-        let address = try await read { state in
-            state.rules.remembersEndedReservations
-                ? state.reservations(endedBy: end).first?.address : nil
-        }
+        let address = try await read { $0.reservations(endedBy: end).first?.address }
         guard let address else { return end }
         // A host can be deleted while a server is down. Every row then counts as a new one.
         let rows = await firstOf(within: serverTimeout) {

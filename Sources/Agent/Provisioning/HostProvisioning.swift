@@ -124,9 +124,7 @@ extension HostProvisioning {
         case .held, .inUse, .excluded: .taken("\(refusal)")
         case .recordsExist: .interfaceTaken("\(refusal)")
         case .noRecord, .noClaim: .notFound("\(refusal)")
-        case .levelUnsupported:
-            .unavailable("a member of the cluster runs an earlier version; upgrade it first")
-        case .claimsFull, .recordsFull: .unavailable("\(refusal)")
+        case .levelUnsupported, .claimsFull, .recordsFull: .unavailable("\(refusal)")
         default: .unusable("\(refusal)")
         }
     }

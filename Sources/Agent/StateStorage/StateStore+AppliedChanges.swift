@@ -22,6 +22,11 @@ extension StateStore {
         /// The incarnations under which this node has proposed these entries.
         package var ownStarts: Set<UInt64> = []
 
+        /// Whether the whole state was replaced by the leader's.
+        var isAdopted: Bool {
+            commands.contains { if case .adopt(.finish) = $0.body { true } else { false } }
+        }
+
         /// Whether reservations may have changed.
         package var changesReservations: Bool {
             isRestored || commands.contains { $0.body.concernsReservations }
@@ -83,7 +88,7 @@ extension Command.Body {
 
     fileprivate var concernsReservations: Bool {
         switch self {
-        case .reserveAddress, .freeAddress, .settleClaim, .restoreBackup: true
+        case .reserveAddress, .freeAddress, .settleClaim, .restoreBackup, .adopt: true
         default: false
         }
     }

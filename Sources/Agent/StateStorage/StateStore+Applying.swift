@@ -1,14 +1,17 @@
 package import ClusterState
 package import Consensus
 package import Inventory
+import Migration
 package import Records
 import Threads
 import Zones
 
 extension StateStore: StateMachine {
     /// Applies entries and publishes the zones that changed.
-    package func apply(_ entries: [CommittedEntry]) throws {
+    @discardableResult
+    package func apply(_ entries: [CommittedEntry]) throws -> SnapshotNeed {
         let wasLeading = lead.isOurs
+        let zonesInPause = state.isPaused ? Set(state.zones.zones.keys) : nil
         var summary = AppliedChanges()
         var changes: [ZoneChange] = []
         var actions: [Submissions.Action] = []
@@ -40,13 +43,19 @@ extension StateStore: StateMachine {
             if entry.index == awaitedDigestIndex { beginHashing() }
         }
         preparer?(state)
-        publishChanges(changes)
+        if state.replay != nil || summary.isAdopted {
+            // These zones differ from the published ones by more than the commands say.
+            replaceZones(after: (zonesInPause ?? []).union(changes.map(\.apex)))
+        } else {
+            publishChanges(changes)
+        }
         perform(actions)
         wakeReaders()
         wakeFollowers()
         summary.beginsLead = !wasLeading && lead.isOurs
         if summary.beginsLead { wakeLeaderWaiters() }
         if !summary.isEmpty { listener(summary) }
+        return summary.commands.contains(where: \.body.changesRules) ? .now : .whenDue
     }
 
     private func apply(_ octets: [UInt8], at index: UInt64, _ actions: inout [Submissions.Action])
@@ -57,7 +66,7 @@ extension StateStore: StateMachine {
         let context =
             reportedSteps.isEmpty
             ? nil : contexts?.first ?? proposal.commands.first.map { CommandContext($0, in: state) }
-        let applied = try state.apply(proposal, index: index)
+        let applied = try Migration.apply(proposal, at: index, to: &state)
         recorder?.record(applied, contexts, in: state)
         let due = submissions.applied(applied, nowTicks: nowTicks)
         for case .resolve(let ticket, .applied(index, _)) in due where reportedSteps[ticket] != nil
@@ -69,8 +78,9 @@ extension StateStore: StateMachine {
         return applied
     }
 
-    /// Captures the present state for a snapshot.
-    package func capture() -> SnapshotCapture {
+    /// Captures the present state for a snapshot; `nil` while it is from the replay of an old log.
+    package func capture() -> SnapshotCapture? {
+        guard state.replay == nil else { return nil }
         recorder?.captured(state.index)
         let chunks = SnapshotChunks(state.snapshotChunks())
         return SnapshotCapture(appliedIndex: state.index) { chunks.next() }
@@ -83,10 +93,10 @@ extension StateStore: StateMachine {
         for command in commands where command.index > whole.index {
             let proposal = try Proposal(decoding: command.octets, cluster: whole.cluster)
             let contexts = recorder?.contexts(of: proposal, at: command.index, in: whole)
-            let applied = try whole.apply(proposal, index: command.index)
+            let applied = try Migration.apply(proposal, at: command.index, to: &whole)
             recorder?.record(applied, contexts, in: whole)
         }
-        return whole
+        return Migration.finished(whole)
     }
 
     /// A snapshot of the state with this node as the only member, and its log index.
@@ -114,18 +124,15 @@ extension StateStore: StateMachine {
         _ descriptor: SnapshotDescriptor,
         nextChunk: @escaping @Sendable () throws -> [UInt8]?
     ) throws {
-        var reader = SnapshotReader()
+        var reader = Migration.snapshotReader()
         while let chunk = try nextChunk() { try reader.append(chunk) }
         let before = Set(state.zones.zones.keys)
-        state = try reader.finish()
+        state = Migration.opened(try reader.finish())
         lastEntry = LogPosition(index: descriptor.index, term: descriptor.term)
         changedIndex = state.index
         recorder?.restored(state, atSeconds: WallClock.nowSeconds())
-        digests = DigestHistory()
-        recordDigests(state.zones.zones.keys)
-        removedZones.formUnion(before)
         preparer?(state)
-        publishAllZones()
+        replaceZones(after: before)
         wakeReaders()
         wakeFollowers()
         listener(
@@ -134,6 +141,14 @@ extension StateStore: StateMachine {
                 hasFormerCluster: state.formerCluster != nil,
                 ownStarts: state.incarnation(of: submissions.node).map { [$0] } ?? []
             ))
+    }
+
+    /// Publishes all zones anew, and removes those of `former` that are gone.
+    private func replaceZones(after former: Set<DomainName>) {
+        digests = DigestHistory()
+        recordDigests(state.zones.zones.keys)
+        removedZones.formUnion(former)
+        publishAllZones()
     }
 
     private func recordDigests(_ apexes: some Collection<DomainName>) {

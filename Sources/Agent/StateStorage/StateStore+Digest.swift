@@ -17,8 +17,8 @@ extension StateStore {
         return await hashed(at: state.index)
     }
 
-    /// The digest of the state at one index. `nil` if this node is past it, or does not get there
-    /// within `timeout`.
+    /// The digest of the state at one index. `nil` if this node is past it, does not get there
+    /// within `timeout`, or has replayed an old log.
     package func digest(at index: UInt64, within timeout: Duration) async -> StateDigest? {
         if state.index == index { beginHashing() }
         if state.index < index {
@@ -26,7 +26,7 @@ extension StateStore {
             _ = await wait(within: timeout) { $0.index >= index }
             if awaitedDigestIndex == index { awaitedDigestIndex = nil }
         }
-        return await hashed(at: index)
+        return state.replay == nil ? await hashed(at: index) : nil
     }
 
     /// Hashes a copy of the state on another thread, unless that was done at this index.

@@ -17,9 +17,7 @@ extension StateStore {
         guard !bodies.isEmpty else { return Receipt(index: state.index, outcomes: []) }
         if let refused = try await refusal(of: bodies) { return refused }
         let commands = bodies.map {
-            Command(
-                state.rules.readable($0), atSeconds: seconds, term: term, covering: covered,
-                author: author)
+            Command($0, atSeconds: seconds, term: term, covering: covered, author: .current)
         }
         return try await submit(commands, isOrdered: isOrdered, reportsStep: false).receipt
     }
@@ -30,16 +28,26 @@ extension StateStore {
         async throws(StateStoreError) -> (receipt: Receipt, step: AppliedStep?)
     {
         if let refused = try await refusal(of: [body]) { return (refused, nil) }
-        let command = Command(state.rules.readable(body), atSeconds: seconds, author: author)
+        let command = Command(body, atSeconds: seconds, author: .current)
         return try await submit([command], isOrdered: false, reportsStep: true)
     }
 
-    private var author: CommandAuthor? { state.rules.readable(author: CommandAuthor.current) }
+    /// Throws if changes stay paused for longer than the last step of an upgrade takes.
+    package func awaitUpgrade() async throws(StateStoreError) {
+        guard state.isPaused, !isCopy else { return }
+        guard await wait(within: Self.upgradeTimeout, until: { !$0.isPaused }) else {
+            throw isStopped ? .stopped : .paused
+        }
+    }
 
     /// Returns a receipt that refuses all commands if any of them needs a higher feature level than
     /// the cluster has; `nil` otherwise.
     private func refusal(of bodies: [Command.Body]) async throws(StateStoreError) -> Receipt? {
-        guard let needed = bodies.map(\.level).max(), needed > state.level else { return nil }
+        if !bodies.allSatisfy(\.passesPause) { try await awaitUpgrade() }
+        // What ends a pause is as old as the first level.
+        guard let needed = bodies.map(\.level).max(), needed > max(state.level, Level.v080) else {
+            return nil
+        }
         // This node may not have heard yet that the level has risen.
         try await waitUntilWritable()
         try await catchUp()

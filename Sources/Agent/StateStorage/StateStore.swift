@@ -83,6 +83,8 @@ package actor StateStore {
     private static let deadline: UInt64 = 60
     /// How many ticks a submission waits for a leader.
     static let leaderTimeoutTicks: UInt64 = 30
+    /// How long a submission waits for the end of a pause.
+    static let upgradeTimeout = Duration.seconds(10)
     /// The largest size of the commands in one submission, which has to fit in a log entry.
     package static let maximumOctets = 900 << 10
     /// How many callers may wait at a time; further ones fail.

@@ -19,6 +19,8 @@ package enum StateStoreError: Error, Hashable, Sendable {
     case removed
     /// This node runs on an old copy of its data directory, and nothing was proposed.
     case oldCopy
+    /// The cluster takes no changes until every member is upgraded, and nothing was proposed.
+    case paused
     /// There is no quorum.
     case unreachable(ConsensusError)
     /// Too many submissions or readers are waiting.
@@ -47,6 +49,7 @@ extension StateStoreError: CustomStringConvertible {
             "the change may still take effect, but this host cannot write its log: \(reason)"
         case .removed: "this host was removed from the cluster"
         case .oldCopy: "this host runs on an older copy of its disk, and changes nothing"
+        case .paused: "changes are paused until every host is upgraded"
         case .unreachable(let error): "\(error)"
         case .busy: "the cluster is busy; try again"
         case .tooLarge: "the change is too large for one step"

@@ -55,7 +55,7 @@ package enum ConnectionRefusal: UInt8, Hashable, Sendable, CaseIterable {
     case membership = 4
     /// The node belongs to another cluster.
     case cluster = 5
-    /// The two sides have no protocol version in common.
+    /// The other side's version is too old or too new.
     case version = 6
     /// The node runs on an old copy of its disk.
     case incarnation = 7

@@ -83,7 +83,7 @@ final class PeerHub {
     /// Whether a member may connect with the starts in its hello.
     func accepts(startsIn hello: Hello, of replica: ReplicaID) -> Bool {
         handler.accepts(
-            incarnation: hello.incarnation, recent: hello.recentIncarnations, of: replica)
+            incarnation: hello.incarnation, recent: hello.recentIncarnations ?? [], of: replica)
     }
 
     // MARK: Sending

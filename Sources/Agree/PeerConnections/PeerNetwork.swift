@@ -189,17 +189,15 @@ package final class PeerNetwork: PeerTransport {
     }
 
     /// Sends a request to the node `identity` at `address` on a new connection. Neither side has to
-    /// be a member. `greeted` gets the replica ID in its hello.
+    /// be a member.
     package func request(
-        address: String, identity: String, _ octets: [UInt8], within timeout: Duration,
-        greeted: @escaping @Sendable (ReplicaID?) -> Void = { _ in }
+        address: String, identity: String, _ octets: [UInt8], within timeout: Duration
     ) async throws(PeerError) -> [UInt8] {
         try await exchange(octets) { hub, promise in
             hub.dial(
                 .init(address: address, identity: identity, replica: nil), purpose: .request,
                 events: DialledConnection.Events(
-                    opened: { connection, welcome in
-                        greeted(welcome.replica)
+                    opened: { connection, _ in
                         connection.ask(octets, within: timeout.amount, promise: promise)
                         let bound = NIOLoopBound(connection, eventLoop: hub.loop)
                         promise.futureResult.whenComplete { _ in bound.value.retire() }

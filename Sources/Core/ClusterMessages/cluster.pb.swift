@@ -103,8 +103,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     set {_uniqueStorage()._coveredNodes = newValue}
   }
 
-  /// Who asked for it at a control socket; absent from what agents do by themselves. From level 2
-  /// on.
+  /// Who asked for it at a control socket; absent from what agents do by themselves.
   package var author: MessageAuthor {
     get {_storage._author ?? MessageAuthor()}
     set {_uniqueStorage()._author = newValue}
@@ -519,6 +518,14 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     set {_uniqueStorage()._body = .settleTransfers(newValue)}
   }
 
+  package var adopt: MessageAdopt {
+    get {
+      if case .adopt(let v)? = _storage._body {return v}
+      return MessageAdopt()
+    }
+    set {_uniqueStorage()._body = .adopt(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Body: Equatable, Sendable {
@@ -572,6 +579,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     case keyed(MessageKeyedChange)
     case reportResolver(MessageWatchedResolver)
     case settleTransfers(MessageSettleTransfers)
+    case adopt(MessageAdopt)
 
   }
 
@@ -580,7 +588,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
   fileprivate var _storage = _StorageClass.defaultInstance
 }
 
-/// The links of one host that guests' frames can pass through. From level 2 on.
+/// The links of one host that guests' frames can pass through.
 package nonisolated struct MessageHostLinks: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -594,13 +602,13 @@ package nonisolated struct MessageHostLinks: Sendable {
   /// Proxmox holds changes of the host's network that are not applied yet.
   package var hasPendingChanges_p: Bool = false
 
-  /// The routers that the host uses. From level 3 on.
+  /// The routers that the host uses.
   package var routers: [String] = []
 
-  /// Sorted by link and prefix. From level 5 on.
+  /// Sorted by link and prefix.
   package var prefixes: [MessageLinkPrefix] = []
 
-  /// Of devices. 1: off, 2: no observer, 3: failed, 4: own VLANs, 5: all VLANs. From level 5 on.
+  /// Of devices. 1: off, 2: no observer, 3: failed, 4: own VLANs, 5: all VLANs.
   package var hearing: UInt32 = 0
 
   /// The host's addresses that no link lists. From level 8 on.
@@ -640,10 +648,9 @@ package nonisolated struct MessageHostLinks: Sendable {
     /// Clears the value of `below`. Subsequent reads from it will return its default value.
     package mutating func clearBelow() {self._below = nil}
 
-    /// The host's own addresses on it, with prefix lengths. From level 3 on.
+    /// The host's own addresses on it, with prefix lengths.
     package var addresses: [String] = []
 
-    /// From level 5 on.
     package var vlans: [MessageAttachment.Range] = []
 
     /// Absent if it is not known. From level 8 on.
@@ -818,10 +825,9 @@ package nonisolated struct MessageLinkPrefix: Sendable {
 
   package var router: String = String()
 
-  /// 1: preferred, 2: deprecated, 3: ended; from level 6 on 4: expired, 5: withdrawn.
+  /// 1: preferred, 2: deprecated, 3: ended, 4: expired, 5: withdrawn.
   package var status: UInt32 = 0
 
-  /// From level 6 on.
   package var validSeconds: UInt32 {
     get {_validSeconds ?? 0}
     set {_validSeconds = newValue}
@@ -838,7 +844,7 @@ package nonisolated struct MessageLinkPrefix: Sendable {
   fileprivate var _validSeconds: UInt32? = nil
 }
 
-/// A device that is no guest, at one address. From level 4 on.
+/// A device that is no guest, at one address.
 package nonisolated struct MessageDevice: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -890,10 +896,10 @@ package nonisolated struct MessageDevice: Sendable {
 
     package var seconds: UInt64 = 0
 
-    /// A scan or a round of questions has found it to be over. In reports from level 5 on.
+    /// A scan or a round of questions has found it to be over.
     package var isOver: Bool = false
 
-    /// A round of questions has found it. From level 5 on.
+    /// A round of questions has found it.
     package var isConfirmed: Bool = false
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -925,7 +931,7 @@ package nonisolated struct MessageDevice: Sendable {
   fileprivate var _port: MessageDevice.Port? = nil
 }
 
-/// The devices that a host has seen in one network. From level 4 on.
+/// The devices that a host has seen in one network.
 package nonisolated struct MessageReportDevices: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -967,7 +973,7 @@ package nonisolated struct MessageReportDevices: Sendable {
   fileprivate var _scanned: MessageAddressRange? = nil
 }
 
-/// The devices of one network. From level 4 on.
+/// The devices of one network.
 package nonisolated struct MessageNetworkDevices: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -1003,7 +1009,7 @@ package nonisolated struct MessageNetworkDevices: Sendable {
   /// Clears the value of `floodSeconds`. Subsequent reads from it will return its default value.
   package mutating func clearFloodSeconds() {self._floodSeconds = nil}
 
-  /// The MAC addresses are those of guests. From level 7 on.
+  /// The MAC addresses are those of guests.
   package var isBehindGuests: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -1083,7 +1089,7 @@ package nonisolated struct MessageAuthor: Sendable {
   fileprivate var _login: MessageAuthor.User? = nil
 }
 
-/// Hides a guest, or publishes it again. From level 2 on.
+/// Hides a guest, or publishes it again.
 package nonisolated struct MessageHideGuest: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -1128,7 +1134,7 @@ package nonisolated struct MessageGuestOverrides: Sendable {
 
   package var addresses: [MessageGuestOverrides.Address] = []
 
-  /// A URL or a port. From level 5 on.
+  /// A URL or a port.
   package var link: String {
     get {_link ?? String()}
     set {_link = newValue}
@@ -1257,10 +1263,10 @@ package nonisolated struct MessageOwnEntry: Sendable {
 
   package var order: UInt64 = 0
 
-  /// The owners of its CNAME records. From level 5 on.
+  /// The owners of its CNAME records.
   package var aliases: [String] = []
 
-  /// A URL or a port. From level 5 on.
+  /// A URL or a port.
   package var link: String {
     get {_link ?? String()}
     set {_link = newValue}
@@ -1270,7 +1276,7 @@ package nonisolated struct MessageOwnEntry: Sendable {
   /// Clears the value of `link`. Subsequent reads from it will return its default value.
   package mutating func clearLink() {self._link = nil}
 
-  /// A second name, which its PTR record gave it. From level 6 on.
+  /// A second name, which its PTR record gave it.
   package var reverseName: String {
     get {_reverseName ?? String()}
     set {_reverseName = newValue}
@@ -1303,7 +1309,7 @@ package nonisolated struct MessageOwnEntries: Sendable {
   package init() {}
 }
 
-/// A change that the operator asks for. From level 4 on.
+/// A change that the operator asks for.
 package nonisolated struct MessageEdit: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -1345,7 +1351,6 @@ package nonisolated struct MessageEdit: Sendable {
     set {edit = .forget(newValue)}
   }
 
-  /// From level 5 on.
   package var mute: MessageMutings {
     get {
       if case .mute(let v)? = edit {return v}
@@ -1354,7 +1359,6 @@ package nonisolated struct MessageEdit: Sendable {
     set {edit = .mute(newValue)}
   }
 
-  /// From level 6 on.
   package var resolver: MessageResolverEdit {
     get {
       if case .resolver(let v)? = edit {return v}
@@ -1375,9 +1379,7 @@ package nonisolated struct MessageEdit: Sendable {
     case undo(UInt64)
     /// Guests of a restored backup that will not come back.
     case forget(MessageReportGone)
-    /// From level 5 on.
     case mute(MessageMutings)
-    /// From level 6 on.
     case resolver(MessageResolverEdit)
 
   }
@@ -1399,7 +1401,7 @@ package nonisolated struct MessageEdit: Sendable {
     /// Clears the value of `claim`. Subsequent reads from it will return its default value.
     package mutating func clearClaim() {self._claim = nil}
 
-    /// A checksum of the entries as the proposer saw them. From level 5 on.
+    /// A checksum of the entries as the proposer saw them.
     package var expected: UInt32 {
       get {_expected ?? 0}
       set {_expected = newValue}
@@ -1409,7 +1411,7 @@ package nonisolated struct MessageEdit: Sendable {
     /// Clears the value of `expected`. Subsequent reads from it will return its default value.
     package mutating func clearExpected() {self._expected = nil}
 
-    /// Data to add to own record sets. From level 5 on.
+    /// Data to add to own record sets.
     package var records: [MessageStaticSet] = []
 
     /// The networks that get an import's DHCP pools. From level 9 on.
@@ -1520,7 +1522,7 @@ package nonisolated struct MessageMutings: Sendable {
   package init() {}
 }
 
-/// A resolver, and zones that have to resolve there. From level 6 on.
+/// A resolver, and zones that have to resolve there.
 package nonisolated struct MessageWatchedResolver: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -1536,7 +1538,7 @@ package nonisolated struct MessageWatchedResolver: Sendable {
   package init() {}
 }
 
-/// The aliases that went with a destroyed guest. From level 6 on.
+/// The aliases that went with a destroyed guest.
 package nonisolated struct MessageOrphanedAliases: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -1627,7 +1629,7 @@ package nonisolated struct MessageRevision: Sendable {
 
   package var isUndone: Bool = false
 
-  /// The order of the command that undid it. From level 5 on, as is the next field.
+  /// The order of the command that undid it.
   package var undoneOrder: UInt64 {
     get {_undoneOrder ?? 0}
     set {_undoneOrder = newValue}
@@ -1646,7 +1648,7 @@ package nonisolated struct MessageRevision: Sendable {
   /// Clears the value of `zoneChange`. Subsequent reads from it will return its default value.
   package mutating func clearZoneChange() {self._zoneChange = nil}
 
-  /// For a change of a network, the hosts' domain before its approval. From level 5 on.
+  /// For a change of a network, the hosts' domain before its approval.
   package var hostDomain: String {
     get {_hostDomain ?? String()}
     set {_hostDomain = newValue}
@@ -1656,7 +1658,7 @@ package nonisolated struct MessageRevision: Sendable {
   /// Clears the value of `hostDomain`. Subsequent reads from it will return its default value.
   package mutating func clearHostDomain() {self._hostDomain = nil}
 
-  /// What the same person did afterwards that cannot be undone. From level 6 on.
+  /// What the same person did afterwards that cannot be undone.
   package var laterRequest: String {
     get {_laterRequest ?? String()}
     set {_laterRequest = newValue}
@@ -1918,7 +1920,6 @@ package nonisolated struct MessageRevision: Sendable {
       set {step = .zone(newValue)}
     }
 
-    /// From level 5 on.
     package var rights: MessageRevision.Rights {
       get {
         if case .rights(let v)? = step {return v}
@@ -1943,7 +1944,6 @@ package nonisolated struct MessageRevision: Sendable {
       set {step = .muting(newValue)}
     }
 
-    /// From level 6 on.
     package var resolver: MessageResolverEdit {
       get {
         if case .resolver(let v)? = step {return v}
@@ -1962,11 +1962,9 @@ package nonisolated struct MessageRevision: Sendable {
       case network(MessageChangeNetwork)
       /// The apex of a zone whose ZoneChangeRecord has the rest.
       case zone(String)
-      /// From level 5 on.
       case rights(MessageRevision.Rights)
       case keyed(MessageRevision.Keyed)
       case muting(MessageMuting)
-      /// From level 6 on.
       case resolver(MessageResolverEdit)
 
     }
@@ -1983,7 +1981,7 @@ package nonisolated struct MessageRevision: Sendable {
   fileprivate var _laterRequest: String? = nil
 }
 
-/// The parts of a backup that no other command carries. From level 2 on.
+/// The parts of a backup that no other command carries.
 package nonisolated struct MessageRestoreState: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2013,7 +2011,7 @@ package nonisolated struct MessageRestoreState: Sendable {
   fileprivate var _marks: MessageFound? = nil
 }
 
-/// A part of the snapshot in a backup. From level 3 on.
+/// A part of the snapshot in a backup.
 package nonisolated struct MessageBackupPart: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2035,7 +2033,22 @@ package nonisolated struct MessageBackupPart: Sendable {
   package init() {}
 }
 
-/// Continues from the backup whose parts have come. From level 3 on.
+/// Asks for the leader's state, or with parts, has every member adopt it. From level 9 on.
+package nonisolated struct MessageAdopt: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var number: UInt64 = 0
+
+  package var parts: UInt32 = 0
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// Continues from the backup whose parts have come.
 package nonisolated struct MessageRestoreBackup: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2050,7 +2063,7 @@ package nonisolated struct MessageRestoreBackup: Sendable {
   package init() {}
 }
 
-/// Sets the state's time back to that of the command. From level 3 on.
+/// Sets the state's time back to that of the command.
 package nonisolated struct MessageTurnClockBack: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2061,7 +2074,7 @@ package nonisolated struct MessageTurnClockBack: Sendable {
   package init() {}
 }
 
-/// A record to be made for a provisioned host, or records to be removed. From level 2 on.
+/// A record to be made for a provisioned host, or records to be removed.
 package nonisolated struct MessageProvisionRecord: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2096,7 +2109,7 @@ package nonisolated struct MessageProvisionRecord: Sendable {
   fileprivate var _data: Data? = nil
 }
 
-/// Reserves an address for a host. From level 2 on.
+/// Reserves an address for a host.
 package nonisolated struct MessageReserveAddress: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2121,7 +2134,7 @@ package nonisolated struct MessageReserveAddress: Sendable {
   fileprivate var _reservation: MessageReservation? = nil
 }
 
-/// Ends reservations. From level 2 on.
+/// Ends reservations.
 package nonisolated struct MessageFreeAddress: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2279,7 +2292,7 @@ package nonisolated struct MessageReservation: Sendable {
   fileprivate var _key: MessageClaimKey? = nil
 }
 
-/// An address that an IPAM server makes for a claim. From level 2 on.
+/// An address that an IPAM server makes for a claim.
 package nonisolated struct MessageAllocation: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2347,7 +2360,7 @@ package nonisolated struct MessageAllocatedAddress: Sendable {
   package init() {}
 }
 
-/// A step in the life of allocations. From level 2 on.
+/// A step in the life of allocations.
 package nonisolated struct MessageAllocationStep: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2513,7 +2526,7 @@ package nonisolated struct MessageUpdateKey: Sendable {
 
   package var apexPrefixes: [String] = []
 
-  /// In snapshots: when an update last succeeded. From level 5 on.
+  /// In snapshots: when an update last succeeded.
   package var successSeconds: UInt64 = 0
 
   package var allowsHashLabels: Bool = false
@@ -2542,7 +2555,6 @@ package nonisolated struct MessageKeyedSet: Sendable {
 
   package var sinceSeconds: UInt64 = 0
 
-  /// From level 5 on, as is the next field.
   package var writtenSeconds: UInt64 {
     get {_writtenSeconds ?? 0}
     set {_writtenSeconds = newValue}
@@ -2579,7 +2591,7 @@ package nonisolated struct MessageRecentUpdate: Sendable {
   package init() {}
 }
 
-/// A change of a key for dynamic updates, or of its records. From level 4 on.
+/// A change of a key for dynamic updates, or of its records.
 package nonisolated struct MessageKeyedChange: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2623,7 +2635,7 @@ package nonisolated struct MessageKeyedChange: @unchecked Sendable {
     set {_uniqueStorage()._change = .reseal(newValue)}
   }
 
-  /// Only the name and the secret. From level 5 on.
+  /// Only the name and the secret.
   package var replaceSecret: MessageUpdateKey {
     get {
       if case .replaceSecret(let v)? = _storage._change {return v}
@@ -2640,7 +2652,7 @@ package nonisolated struct MessageKeyedChange: @unchecked Sendable {
     set {_uniqueStorage()._change = .update(newValue)}
   }
 
-  /// With set_rights: the key as the proposer saw it, without its secret. From level 5 on.
+  /// With set_rights: the key as the proposer saw it, without its secret.
   package var formerRights: MessageUpdateKey {
     get {_storage._formerRights ?? MessageUpdateKey()}
     set {_uniqueStorage()._formerRights = newValue}
@@ -2658,7 +2670,7 @@ package nonisolated struct MessageKeyedChange: @unchecked Sendable {
     case setRights(MessageUpdateKey)
     case remove(String)
     case reseal(MessageKeyedChange.Reseal)
-    /// Only the name and the secret. From level 5 on.
+    /// Only the name and the secret.
     case replaceSecret(MessageUpdateKey)
     case update(MessageKeyedChange.Update)
 
@@ -2729,7 +2741,7 @@ package nonisolated struct MessageKeyedChange: @unchecked Sendable {
   fileprivate var _storage = _StorageClass.defaultInstance
 }
 
-/// These guests were found missing or different at an IPAM server. From level 2 on.
+/// These guests were found missing or different at an IPAM server.
 package nonisolated struct MessageOweGuests: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2744,7 +2756,7 @@ package nonisolated struct MessageOweGuests: Sendable {
   package init() {}
 }
 
-/// The outcome of a plan for an IPAM server. From level 2 on.
+/// The outcome of a plan for an IPAM server.
 package nonisolated struct MessageRecordGuests: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2788,7 +2800,7 @@ package nonisolated struct MessageKeptMark: Sendable {
   fileprivate var _key: MessageRecordSetKey? = nil
 }
 
-/// Stores the marks of records that are about to be written, or forgets marks. From level 2 on.
+/// Stores the marks of records that are about to be written, or forgets marks.
 package nonisolated struct MessageKeepMarks: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2803,7 +2815,7 @@ package nonisolated struct MessageKeepMarks: Sendable {
   package init() {}
 }
 
-/// A provider that left the settings has nothing of ours any more. From level 2 on.
+/// A provider that left the settings has nothing of ours any more.
 package nonisolated struct MessageForgetProvider: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -2958,7 +2970,6 @@ package nonisolated struct MessageEditRecords: Sendable {
   /// The changes are from a zone file.
   package var isImport: Bool = false
 
-  /// From level 5 on.
   package var keyed: [MessageKeyedRemoval] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -3048,7 +3059,7 @@ package nonisolated struct MessageStaticZone: Sendable {
   /// Clears the value of `times`. Subsequent reads from it will return its default value.
   package mutating func clearTimes() {self._times = nil}
 
-  /// When the zone ends and is removed with its records. From level 2 on.
+  /// When the zone ends and is removed with its records.
   package var endsAtSeconds: UInt64 {
     get {_endsAtSeconds ?? 0}
     set {_endsAtSeconds = newValue}
@@ -3073,7 +3084,7 @@ package nonisolated struct MessageStaticZone: Sendable {
 
     package var negative: UInt32 = 0
 
-    /// The TTL of the SOA record itself; absent if it is `negative`. From level 2 on.
+    /// The TTL of the SOA record itself; absent if it is `negative`.
     package var ttl: UInt32 {
       get {_ttl ?? 0}
       set {_ttl = newValue}
@@ -3146,7 +3157,7 @@ package nonisolated struct MessageImportZone: Sendable {
 
   package var takesNames: Bool = false
 
-  /// The key that gets the DHCP leases among the sets. From level 5 on.
+  /// The key that gets the DHCP leases among the sets.
   package var leaseKey: String {
     get {_leaseKey ?? String()}
     set {_leaseKey = newValue}
@@ -3264,13 +3275,13 @@ package nonisolated struct MessageZoneChangeRecord: @unchecked Sendable {
     set {_uniqueStorage()._formers = newValue}
   }
 
-  /// The change took back another one. From level 3 on.
+  /// The change took back another one.
   package var isUndo: Bool {
     get {_storage._isUndo}
     set {_uniqueStorage()._isUndo = newValue}
   }
 
-  /// The steps that gave leases to a key. From level 5 on.
+  /// The steps that gave leases to a key.
   package var leases: [MessageRevision.Step] {
     get {_storage._leases}
     set {_uniqueStorage()._leases = newValue}
@@ -3730,7 +3741,7 @@ package nonisolated struct MessageReportMember: Sendable {
   /// The public key that secrets are encrypted with for the member; absent from a witness.
   package var sealingKey: Data = Data()
 
-  /// Its package is being removed. From level 5 on.
+  /// Its package is being removed.
   package var isUninstalled: Bool = false
 
   /// The present name of its host; empty keeps the member's. From level 8 on.
@@ -3875,7 +3886,7 @@ package nonisolated struct MessageMembershipContext: @unchecked Sendable {
   /// Clears the value of `replaced`. Subsequent reads from it will return its default value.
   package mutating func clearReplaced() {_uniqueStorage()._replaced = nil}
 
-  /// Who asked for it. From level 2 on.
+  /// Who asked for it.
   package var author: MessageAuthor {
     get {_storage._author ?? MessageAuthor()}
     set {_uniqueStorage()._author = newValue}
@@ -3944,7 +3955,6 @@ package nonisolated struct MessageClaimKey: Sendable {
     set {key = .token(newValue)}
   }
 
-  /// From level 3 on.
   package var owned: MessageClaimKey.Owned {
     get {
       if case .owned(let v)? = key {return v}
@@ -3953,7 +3963,7 @@ package nonisolated struct MessageClaimKey: Sendable {
     set {key = .owned(newValue)}
   }
 
-  /// Whoever knows it, whichever user that is. From level 4 on.
+  /// Whoever knows it, whichever user that is.
   package var id: String {
     get {
       if case .id(let v)? = key {return v}
@@ -3967,9 +3977,8 @@ package nonisolated struct MessageClaimKey: Sendable {
   package nonisolated enum OneOf_Key: Equatable, Sendable {
     case mac(UInt64)
     case token(String)
-    /// From level 3 on.
     case owned(MessageClaimKey.Owned)
-    /// Whoever knows it, whichever user that is. From level 4 on.
+    /// Whoever knows it, whichever user that is.
     case id(String)
 
   }
@@ -3992,7 +4001,7 @@ package nonisolated struct MessageClaimKey: Sendable {
   package init() {}
 }
 
-/// The guest that a claim is for. From level 4 on.
+/// The guest that a claim is for.
 package nonisolated struct MessageClaimedGuest: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -4130,20 +4139,18 @@ package nonisolated struct MessageClaimAddress: @unchecked Sendable {
     set {_uniqueStorage()._lifeSeconds = newValue}
   }
 
-  /// The address is only offered: a reservation for another interface may take it over. From level
-  /// 2 on.
+  /// The address is only offered: a reservation for another interface may take it over.
   package var offer: Bool {
     get {_storage._offer}
     set {_uniqueStorage()._offer = newValue}
   }
 
-  /// The claim lasts as long as a guest shows the address. From level 3 on.
+  /// The claim lasts as long as a guest shows the address.
   package var followsGuest: Bool {
     get {_storage._followsGuest}
     set {_uniqueStorage()._followsGuest = newValue}
   }
 
-  /// From level 4 on, as are those below.
   package var guest: MessageClaimedGuest {
     get {_storage._guest ?? MessageClaimedGuest()}
     set {_uniqueStorage()._guest = newValue}
@@ -4294,7 +4301,7 @@ package nonisolated struct MessageClaimAction: Sendable {
     case confirm // = 1
     case release // = 2
 
-    /// As a release, but the claim is not remembered. From level 4 on.
+    /// As a release, but the claim is not remembered.
     case withdraw // = 3
     case UNRECOGNIZED(Int)
 
@@ -4401,7 +4408,7 @@ package nonisolated struct MessageClaim: Sendable {
   /// Clears the value of `maker`. Subsequent reads from it will return its default value.
   package mutating func clearMaker() {self._maker = nil}
 
-  /// It has ended, and its holder has given it up. From level 5 on.
+  /// It has ended, and its holder has given it up.
   package var released: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -4490,10 +4497,10 @@ package nonisolated struct MessageOutcome: Sendable {
 
     package var reason: UInt32 = 0
 
-    /// Levels 1 to 4 only.
+    /// Only in snapshots before 0.5.0, and ignored.
     package var detail: String = String()
 
-    /// From level 5 on: the address that is never given out, or the guest that uses one.
+    /// The address that is never given out, or the guest that uses one.
     package var value: MessageOutcome.Refusal.OneOf_Value? = nil
 
     package var excludedAddress: String {
@@ -4514,7 +4521,7 @@ package nonisolated struct MessageOutcome: Sendable {
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
-    /// From level 5 on: the address that is never given out, or the guest that uses one.
+    /// The address that is never given out, or the guest that uses one.
     package nonisolated enum OneOf_Value: Equatable, Sendable {
       case excludedAddress(String)
       case inUseByVmid(UInt32)
@@ -4761,7 +4768,7 @@ package nonisolated struct MessageReportSDN: Sendable {
   package init() {}
 }
 
-/// What has changed in Proxmox's SDN. From level 4 on.
+/// What has changed in Proxmox's SDN.
 package nonisolated struct MessageChangeSDN: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -4795,7 +4802,7 @@ package nonisolated struct MessageChangeSDN: Sendable {
     /// 0 unless the zone is of type "vlan".
     package var vlan: UInt32 = 0
 
-    /// The zone is known to have no "dhcp". From level 5 on.
+    /// The zone is known to have no "dhcp".
     package var lacksDhcp: Bool = false
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -5089,7 +5096,7 @@ package nonisolated struct MessageGuestReport: Sendable {
   /// Why the addresses are not known, if they were not observed.
   package var unknownReason: String = String()
 
-  /// Nothing that was known of the guest's addresses is added. From level 4 on.
+  /// Nothing that was known of the guest's addresses is added.
   package var isChosen: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -5108,7 +5115,7 @@ package nonisolated struct MessageHost: Sendable {
 
   package var addresses: [String] = []
 
-  /// NS records leave it out. From level 5 on.
+  /// NS records leave it out.
   package var isNoNameServer: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -5253,7 +5260,6 @@ package nonisolated struct MessageGuest: @unchecked Sendable {
   /// Clears the value of `addressProblem`. Subsequent reads from it will return its default value.
   package mutating func clearAddressProblem() {_uniqueStorage()._addressProblem = nil}
 
-  /// From level 5 on.
   package var isBooting: Bool {
     get {_storage._isBooting}
     set {_uniqueStorage()._isBooting = newValue}
@@ -5420,7 +5426,6 @@ package nonisolated struct MessageInterface: @unchecked Sendable {
     set {_uniqueStorage()._addresses = newValue}
   }
 
-  /// From level 2 on.
   package var attachment: MessageAttachment {
     get {_storage._attachment ?? MessageAttachment()}
     set {_uniqueStorage()._attachment = newValue}
@@ -5430,19 +5435,16 @@ package nonisolated struct MessageInterface: @unchecked Sendable {
   /// Clears the value of `attachment`. Subsequent reads from it will return its default value.
   package mutating func clearAttachment() {_uniqueStorage()._attachment = nil}
 
-  /// From level 3 on.
   package var gateways: [String] {
     get {_storage._gateways}
     set {_uniqueStorage()._gateways = newValue}
   }
 
-  /// From level 3 on.
   package var heard: [MessageHeardAddress] {
     get {_storage._heard}
     set {_uniqueStorage()._heard = newValue}
   }
 
-  /// From level 4 on.
   package var question: MessageAddressQuestion {
     get {_storage._question ?? MessageAddressQuestion()}
     set {_uniqueStorage()._question = newValue}
@@ -5452,7 +5454,6 @@ package nonisolated struct MessageInterface: @unchecked Sendable {
   /// Clears the value of `question`. Subsequent reads from it will return its default value.
   package mutating func clearQuestion() {_uniqueStorage()._question = nil}
 
-  /// From level 4 on.
   package var doubt: MessageAddressDoubt {
     get {_storage._doubt ?? MessageAddressDoubt()}
     set {_uniqueStorage()._doubt = newValue}
@@ -5462,7 +5463,6 @@ package nonisolated struct MessageInterface: @unchecked Sendable {
   /// Clears the value of `doubt`. Subsequent reads from it will return its default value.
   package mutating func clearDoubt() {_uniqueStorage()._doubt = nil}
 
-  /// From level 5 on.
   package var leases: [MessageLease] {
     get {_storage._leases}
     set {_uniqueStorage()._leases = newValue}
@@ -5488,7 +5488,6 @@ package nonisolated struct MessageInterface: @unchecked Sendable {
     set {_uniqueStorage()._inheritsVlan = newValue}
   }
 
-  /// From level 6 on.
   package var usesDhcp: Bool {
     get {_storage._usesDhcp}
     set {_uniqueStorage()._usesDhcp = newValue}
@@ -5553,8 +5552,8 @@ package nonisolated struct MessageEndedAddress: Sendable {
   /// Clears the value of `found`. Subsequent reads from it will return its default value.
   package mutating func clearFound() {self._found = nil}
 
-  /// 1: its prefix has ended, 2: its lease is over, 3: another guest has leased it; from level 6
-  /// on 4: its NIC has moved, 5: it does not answer, 6: its DHCPv6 lease has run out.
+  /// 1: its prefix has ended, 2: its lease is over, 3: another guest has leased it, 4: its NIC has
+  /// moved, 5: it does not answer, 6: its DHCPv6 lease has run out.
   package var cause: UInt32 = 0
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -5572,8 +5571,8 @@ package nonisolated struct MessageHeardAddress: Sendable {
 
   package var address: String = String()
 
-  /// 1: ARP reply, 2: gratuitous ARP, 3: source of packets, 4: request, 5: lease; from level 4 on
-  /// 6: a DHCP server's answer.
+  /// 1: ARP reply, 2: gratuitous ARP, 3: source of packets, 4: request, 5: lease, 6: a DHCP
+  /// server's answer.
   package var evidence: UInt32 = 0
 
   package var prefixLength: UInt32 {
@@ -5587,10 +5586,10 @@ package nonisolated struct MessageHeardAddress: Sendable {
 
   package var sinceSeconds: UInt64 = 0
 
-  /// The guest's own VLAN tag; 0 for none. From level 4 on.
+  /// The guest's own VLAN tag; 0 for none.
   package var tag: UInt32 = 0
 
-  /// The sender, if it is not the interface. From level 4 on.
+  /// The sender, if it is not the interface.
   package var otherMac: UInt64 {
     get {_otherMac ?? 0}
     set {_otherMac = newValue}
@@ -5750,16 +5749,16 @@ package nonisolated struct MessageAddress: Sendable {
   /// Clears the value of `deviceMac`. Subsequent reads from it will return its default value.
   package mutating func clearDeviceMac() {self._deviceMac = nil}
 
-  /// It was seen in use, and the configuration has it too. From level 4 on.
+  /// It was seen in use, and the configuration has it too.
   package var isAlsoConfigured: Bool = false
 
-  /// It is configured, and the guest uses another one in its place. From level 4 on.
+  /// It is configured, and the guest uses another one in its place.
   package var isGivenUp: Bool = false
 
-  /// A Linux guest agent listed it last of several in its prefix. From level 5 on.
+  /// A Linux guest agent listed it last of several in its prefix.
   package var isListedLast: Bool = false
 
-  /// The guest reported it after its prefix had run out. From level 6 on.
+  /// The guest reported it after its prefix had run out.
   package var outlivesPrefix: Bool = false
 
   /// A Linux guest agent listed it first of several in its IPv4 network. From level 8 on.
@@ -5774,11 +5773,7 @@ package nonisolated struct MessageAddress: Sendable {
     case configured // = 2
     case agent // = 3
     case host // = 4
-
-    /// From level 2 on.
     case neighbour // = 330
-
-    /// From level 3 on.
     case heard // = 5
     case UNRECOGNIZED(Int)
 
@@ -5998,7 +5993,7 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
   /// Clears the value of `catalog`. Subsequent reads from it will return its default value.
   package mutating func clearCatalog() {_uniqueStorage()._catalog = nil}
 
-  /// The guests that are published at all; absent for all. From level 2 on.
+  /// The guests that are published at all; absent for all.
   package var guests: MessageGuestFilter {
     get {_storage._guests ?? MessageGuestFilter()}
     set {_uniqueStorage()._guests = newValue}
@@ -6009,7 +6004,7 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
   package mutating func clearGuests() {_uniqueStorage()._guests = nil}
 
   /// Whether IPv6 addresses outside the mappings get the names of IPv4 addresses; absent if global
-  /// ones do. From level 4 on.
+  /// ones do.
   package var inheritsIpv4Names: Bool {
     get {_storage._inheritsIpv4Names ?? false}
     set {_uniqueStorage()._inheritsIpv4Names = newValue}
@@ -6019,25 +6014,25 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
   /// Clears the value of `inheritsIpv4Names`. Subsequent reads from it will return its default value.
   package mutating func clearInheritsIpv4Names() {_uniqueStorage()._inheritsIpv4Names = nil}
 
-  /// VMs are named by the host names that their guest agents report. From level 4 on.
+  /// VMs are named by the host names that their guest agents report.
   package var usesHostNames: Bool {
     get {_storage._usesHostNames}
     set {_uniqueStorage()._usesHostNames = newValue}
   }
 
-  /// The IPAM servers that guests are documented at. From level 2 on.
+  /// The IPAM servers that guests are documented at.
   package var ipamServers: [MessageSettings.Provider] {
     get {_storage._ipamServers}
     set {_uniqueStorage()._ipamServers = newValue}
   }
 
-  /// Only in snapshots. From level 4 on.
+  /// Only in snapshots.
   package var addedNetworks: [MessageAddedNetwork] {
     get {_storage._addedNetworks}
     set {_uniqueStorage()._addedNetworks = newValue}
   }
 
-  /// The zone that the file names first, unless `zones` begins with it. From level 5 on.
+  /// The zone that the file names first, unless `zones` begins with it.
   package var firstZone: String {
     get {_storage._firstZone ?? String()}
     set {_uniqueStorage()._firstZone = newValue}
@@ -6092,7 +6087,7 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
 
     package var hasReverse_p: Bool = false
 
-    /// The guests that get names here; absent for all. From level 2 on.
+    /// The guests that get names here; absent for all.
     package var guests: MessageGuestFilter {
       get {_guests ?? MessageGuestFilter()}
       set {_guests = newValue}
@@ -6102,7 +6097,6 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
     /// Clears the value of `guests`. Subsequent reads from it will return its default value.
     package mutating func clearGuests() {self._guests = nil}
 
-    /// From level 4 on.
     package var serviceRecords: [MessageSettings.ServiceRecord] = []
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -6176,7 +6170,7 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
 
     package var address: String = String()
 
-    /// The part of the zones that it gets; absent for everything. From level 2 on.
+    /// The part of the zones that it gets; absent for everything.
     package var view: MessageProviderView {
       get {_view ?? MessageProviderView()}
       set {_view = newValue}
@@ -6186,7 +6180,7 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
     /// Clears the value of `view`. Subsequent reads from it will return its default value.
     package mutating func clearView() {self._view = nil}
 
-    /// No list limits its zones, so it also gets those of added networks. From level 5 on.
+    /// No list limits its zones, so it also gets those of added networks.
     package var getsAddedZones: Bool {
       get {_getsAddedZones ?? false}
       set {_getsAddedZones = newValue}
@@ -6235,7 +6229,6 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
     /// Addresses that are never given.
     package var excluded: [MessageAddressRange] = []
 
-    /// The rest is from level 3 on.
     package var name: String {
       get {_name ?? String()}
       set {_name = newValue}
@@ -6349,7 +6342,7 @@ package nonisolated struct MessageAddedNetwork: @unchecked Sendable {
     set {_uniqueStorage()._isUnnamed = newValue}
   }
 
-  /// The rest is from level 6 on. It changes a network that is known otherwise.
+  /// It changes a network that is known otherwise.
   package var isAmendment: Bool {
     get {_storage._isAmendment}
     set {_uniqueStorage()._isAmendment = newValue}
@@ -6381,7 +6374,7 @@ package nonisolated struct MessageAddedNetwork: @unchecked Sendable {
   fileprivate var _storage = _StorageClass.defaultInstance
 }
 
-/// Adds, changes or removes a network. From level 4 on.
+/// Adds, changes or removes a network.
 package nonisolated struct MessageChangeNetwork: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -6535,7 +6528,7 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     set {record = .claim(newValue)}
   }
 
-  /// After the claims; its expiry is its end. From level 4 on.
+  /// After the claims; its expiry is its end.
   package var endedClaim: MessageClaim {
     get {
       if case .endedClaim(let v)? = record {return v}
@@ -6697,7 +6690,7 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     set {record = .provisionedRecords(newValue)}
   }
 
-  /// From level 4 on. The sets of one name are in the order in which they came.
+  /// The sets of one name are in the order in which they came.
   package var updateKey: MessageUpdateKey {
     get {
       if case .updateKey(let v)? = record {return v}
@@ -6747,7 +6740,7 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     set {record = .allocation(newValue)}
   }
 
-  /// From level 4 on, as are the revisions after them, the latest last.
+  /// The revisions come after them, the latest last.
   package var ownEntries: MessageOwnEntries {
     get {
       if case .ownEntries(let v)? = record {return v}
@@ -6764,7 +6757,7 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     set {record = .revision(newValue)}
   }
 
-  /// The parts of a backup that is being restored, in order. From level 3 on.
+  /// The parts of a backup that is being restored, in order.
   package var backupPart: MessageBackupPart {
     get {
       if case .backupPart(let v)? = record {return v}
@@ -6783,7 +6776,7 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     case serial(MessageZoneSerial)
     case guest(MessageGuestEntry)
     case claim(MessageClaim)
-    /// After the claims; its expiry is its end. From level 4 on.
+    /// After the claims; its expiry is its end.
     case endedClaim(MessageClaim)
     case brake(MessageZoneBrake)
     case provider(MessageProviderLedger)
@@ -6812,7 +6805,7 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     /// In several pieces if there are many.
     case providerMarks(MessageProviderMarks)
     case provisionedRecords(MessageProvisionedRecords)
-    /// From level 4 on. The sets of one name are in the order in which they came.
+    /// The sets of one name are in the order in which they came.
     case updateKey(MessageUpdateKey)
     case keyedSet(MessageKeyedSet)
     case recentUpdate(MessageRecentUpdate)
@@ -6820,10 +6813,10 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     /// After the reservations, the latest last. From level 8 on.
     case endedReservation(MessageEndedReservation)
     case allocation(MessageAllocation)
-    /// From level 4 on, as are the revisions after them, the latest last.
+    /// The revisions come after them, the latest last.
     case ownEntries(MessageOwnEntries)
     case revision(MessageRevision)
-    /// The parts of a backup that is being restored, in order. From level 3 on.
+    /// The parts of a backup that is being restored, in order.
     case backupPart(MessageBackupPart)
 
   }
@@ -7082,7 +7075,7 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
   /// Clears the value of `sdn`. Subsequent reads from it will return its default value.
   package mutating func clearSdn() {_uniqueStorage()._sdn = nil}
 
-  /// The networks of Proxmox's SDN, as a change of none. From level 4 on.
+  /// The networks of Proxmox's SDN, as a change of none.
   package var sdnNetworks: MessageChangeSDN {
     get {_storage._sdnNetworks ?? MessageChangeSDN()}
     set {_uniqueStorage()._sdnNetworks = newValue}
@@ -7125,7 +7118,7 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
     set {_uniqueStorage()._staticVersion = newValue}
   }
 
-  /// The cluster whose marks at providers count as ours; absent for this one. From level 2 on.
+  /// The cluster whose marks at providers count as ours; absent for this one.
   package var marks: MessageFound {
     get {_storage._marks ?? MessageFound()}
     set {_uniqueStorage()._marks = newValue}
@@ -7135,19 +7128,19 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
   /// Clears the value of `marks`. Subsequent reads from it will return its default value.
   package mutating func clearMarks() {_uniqueStorage()._marks = nil}
 
-  /// What is added to the index for the order of guests' names and addresses. From level 3 on.
+  /// What is added to the index for the order of guests' names and addresses.
   package var orderOffset: UInt64 {
     get {_storage._orderOffset}
     set {_uniqueStorage()._orderOffset = newValue}
   }
 
-  /// The leader's time before its last leap forward. From level 3 on.
+  /// The leader's time before its last leap forward.
   package var beforeLeapSeconds: UInt64 {
     get {_storage._beforeLeapSeconds}
     set {_uniqueStorage()._beforeLeapSeconds = newValue}
   }
 
-  /// The domain of the hosts whose network has none. From level 5 on.
+  /// The domain of the hosts whose network has none.
   package var hostDomain: String {
     get {_storage._hostDomain ?? String()}
     set {_uniqueStorage()._hostDomain = newValue}
@@ -7157,13 +7150,11 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
   /// Clears the value of `hostDomain`. Subsequent reads from it will return its default value.
   package mutating func clearHostDomain() {_uniqueStorage()._hostDomain = nil}
 
-  /// From level 5 on.
   package var mutes: [MessageProblemKey] {
     get {_storage._mutes}
     set {_uniqueStorage()._mutes = newValue}
   }
 
-  /// From level 6 on.
   package var resolvers: [MessageWatchedResolver] {
     get {_storage._resolvers}
     set {_uniqueStorage()._resolvers = newValue}
@@ -7199,6 +7190,11 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
   package var awaitedProviders: [String] {
     get {_storage._awaitedProviders}
     set {_uniqueStorage()._awaitedProviders = newValue}
+  }
+
+  package var adoptionIndex: UInt64 {
+    get {_storage._adoptionIndex}
+    set {_uniqueStorage()._adoptionIndex = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -7288,7 +7284,6 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
     set {_uniqueStorage()._derivedAtSeconds = newValue}
   }
 
-  /// From level 2 on.
   package var past: MessageGuestEntry.Past {
     get {_storage._past ?? MessageGuestEntry.Past()}
     set {_uniqueStorage()._past = newValue}
@@ -7298,7 +7293,7 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
   /// Clears the value of `past`. Subsequent reads from it will return its default value.
   package mutating func clearPast() {_uniqueStorage()._past = nil}
 
-  /// The operator hides it. From level 2 on.
+  /// The operator hides it.
   package var hiding: MessageGuestEntry.Hiding {
     get {_storage._hiding ?? MessageGuestEntry.Hiding()}
     set {_uniqueStorage()._hiding = newValue}
@@ -7308,20 +7303,19 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
   /// Clears the value of `hiding`. Subsequent reads from it will return its default value.
   package mutating func clearHiding() {_uniqueStorage()._hiding = nil}
 
-  /// Somebody else has the host name that it reports. From level 3 on.
+  /// Somebody else has the host name that it reports.
   package var isHostNameTaken: Bool {
     get {_storage._isHostNameTaken}
     set {_uniqueStorage()._isHostNameTaken = newValue}
   }
 
-  /// The rise to level 3 gave it a name, or may give it one.
+  /// An upgrade may have given it a name.
   package var isNamedByUpgrade: Bool {
     get {_storage._isNamedByUpgrade}
     set {_uniqueStorage()._isNamedByUpgrade = newValue}
   }
 
-  /// It is from a restored backup, has not been seen since, and is kept until then. From level 4
-  /// on.
+  /// It is from a restored backup, has not been seen since, and is kept until then.
   package var awaitedUntilSeconds: UInt64 {
     get {_storage._awaitedUntilSeconds ?? 0}
     set {_uniqueStorage()._awaitedUntilSeconds = newValue}
@@ -7331,7 +7325,7 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
   /// Clears the value of `awaitedUntilSeconds`. Subsequent reads from it will return its default value.
   package mutating func clearAwaitedUntilSeconds() {_uniqueStorage()._awaitedUntilSeconds = nil}
 
-  /// `guest` is without them. From level 4 on.
+  /// `guest` is without them.
   package var overrides: MessageGuestOverrides {
     get {_storage._overrides ?? MessageGuestOverrides()}
     set {_uniqueStorage()._overrides = newValue}
@@ -7341,7 +7335,7 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
   /// Clears the value of `overrides`. Subsequent reads from it will return its default value.
   package mutating func clearOverrides() {_uniqueStorage()._overrides = nil}
 
-  /// The first labels of its names that the operator has given away, sorted. From level 7 on.
+  /// The first labels of its names that the operator has given away, sorted.
   package var cededLabels: [String] {
     get {_storage._cededLabels}
     set {_uniqueStorage()._cededLabels = newValue}
@@ -7481,10 +7475,9 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
     /// `until_seconds` is set.
     package var moved: [MessageGuestEntry.HeldAddress] = []
 
-    /// Addresses that it lost, and that stay at IPAM servers until then. From level 3 on.
+    /// Addresses that it lost, and that stay at IPAM servers until then.
     package var missing: [MessageGuestEntry.HeldAddress] = []
 
-    /// From level 7 on.
     package var ipv4Losses: MessageGuestEntry.IPv4Losses {
       get {_ipv4Losses ?? MessageGuestEntry.IPv4Losses()}
       set {_ipv4Losses = newValue}
@@ -7603,7 +7596,7 @@ package nonisolated struct MessageZoneBrake: Sendable {
 
   package var apex: String = String()
 
-  /// The removals and changes that the brake has counted before level 6.
+  /// The removals and changes that the brake has counted before 0.6.0.
   package var window: [MessageBrakeEvent] = []
 
   /// The sets that are held. What they would be without the brake is derived.
@@ -7621,10 +7614,9 @@ package nonisolated struct MessageZoneBrake: Sendable {
   /// Clears the value of `reason`. Subsequent reads from it will return its default value.
   package mutating func clearReason() {self._reason = nil}
 
-  /// From level 6 on.
   package var passed: [MessageZoneBrake.PassedGuest] = []
 
-  /// Until when what is held waits for its guests to get their addresses back. From level 6 on.
+  /// Until when what is held waits for its guests to get their addresses back.
   package var recoveryEndSeconds: UInt64 {
     get {_recoveryEndSeconds ?? 0}
     set {_recoveryEndSeconds = newValue}
@@ -7650,7 +7642,7 @@ package nonisolated struct MessageZoneBrake: Sendable {
 
     package var allowed: UInt64 = 0
 
-    /// Guests are getting their addresses back; `asked` have not yet. From level 6 on.
+    /// Guests are getting their addresses back; `asked` have not yet.
     package var isRecovering: Bool = false
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -7716,10 +7708,10 @@ package nonisolated struct MessageHeldSet: Sendable {
   package var data: [Data] = []
 
   /// Data that the set would have without the brake, and that were seen before it was held or
-  /// follow from changed settings; from level 2 on.
+  /// follow from changed settings.
   package var known: [Data] = []
 
-  /// The settings changed the set, and no guest did; from level 2 on.
+  /// The settings changed the set, and no guest did.
   package var isFromSettings: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -7742,7 +7734,7 @@ package nonisolated struct MessageProviderLedger: Sendable {
   /// The provider's address that the ledger is for.
   package var address: String = String()
 
-  /// Our former zones whose records are still to be removed there. From level 5 on.
+  /// Our former zones whose records are still to be removed there.
   package var leavingZones: [String] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -7764,7 +7756,7 @@ package nonisolated struct MessageProviderLedger: Sendable {
     /// The index of the last command that made it owed.
     package var index: UInt64 = 0
 
-    /// It changed because a guest was seen with another address; from level 2 on.
+    /// It changed because a guest was seen with another address.
     package var isSighting: Bool = false
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -7795,7 +7787,7 @@ package nonisolated struct MessageProviderLedger: Sendable {
     /// Nobody has approved the names that an upgrade adds.
     package var awaitsAddedNames: Bool = false
 
-    /// Our records were removed with the last added network there. From level 5 on.
+    /// Our records were removed with the last added network there.
     package var isEmptied: Bool = false
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -7808,8 +7800,7 @@ package nonisolated struct MessageProviderLedger: Sendable {
   package init() {}
 }
 
-/// What is owed to one IPAM server, what was approved and what the brake counts there. From level 2
-/// on.
+/// What is owed to one IPAM server, what was approved and what the brake counts there.
 package nonisolated struct MessageGuestLedger: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -7867,7 +7858,7 @@ package nonisolated struct MessageGuestLedger: Sendable {
   fileprivate var _approvedAtSeconds: UInt64? = nil
 }
 
-/// Marks that are kept for a provider; in several pieces if there are many. From level 2 on.
+/// Marks that are kept for a provider; in several pieces if there are many.
 package nonisolated struct MessageProviderMarks: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -7980,7 +7971,7 @@ nonisolated extension MessageNodeKey: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{1}edit\0\u{4}\u{f}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0\u{2}\u{14}keyed\0\u{4}t\u{2}report_resolver\0\u{4}H\u{3}settle_transfers\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{1}edit\0\u{4}\u{f}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0\u{2}\u{14}keyed\0\u{4}t\u{2}report_resolver\0\u{4}H\u{3}settle_transfers\0\u{2}d\u{1}adopt\0")
 
   fileprivate class _StorageClass {
     var _timeSeconds: UInt64 = 0
@@ -8675,6 +8666,19 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
             _storage._body = .settleTransfers(v)
           }
         }()
+        case 900: try {
+          var v: MessageAdopt?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .adopt(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .adopt(v)
+          }
+        }()
         default: break
         }
       }
@@ -8905,6 +8909,10 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case .settleTransfers?: try {
         guard case .settleTransfers(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 800)
+      }()
+      case .adopt?: try {
+        guard case .adopt(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 900)
       }()
       default: break
       }
@@ -11121,6 +11129,41 @@ nonisolated extension MessageBackupPart: SwiftProtobuf.Message, SwiftProtobuf._M
     if lhs.place != rhs.place {return false}
     if lhs.octets != rhs.octets {return false}
     if lhs.sinceSeconds != rhs.sinceSeconds {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageAdopt: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".Adopt"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}number\0\u{1}parts\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.number) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.parts) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.number != 0 {
+      try visitor.visitSingularUInt64Field(value: self.number, fieldNumber: 1)
+    }
+    if self.parts != 0 {
+      try visitor.visitSingularUInt32Field(value: self.parts, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageAdopt, rhs: MessageAdopt) -> Bool {
+    if lhs.number != rhs.number {return false}
+    if lhs.parts != rhs.parts {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -19384,7 +19427,7 @@ nonisolated extension MessageRecordStage: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0\u{4}F\u{3}transfer_verdicts\0\u{4}d\u{1}removed_keys\0\u{3}awaited_providers\0\u{4};zone_lineages\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0\u{4}F\u{3}transfer_verdicts\0\u{4}d\u{1}removed_keys\0\u{3}awaited_providers\0\u{3}adoption_index\0\u{4}:zone_lineages\0")
 
   fileprivate class _StorageClass {
     var _index: UInt64 = 0
@@ -19418,6 +19461,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
     var _zoneLineages: [MessageZoneLineage] = []
     var _removedKeys: [MessageRemovedKey] = []
     var _awaitedProviders: [String] = []
+    var _adoptionIndex: UInt64 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -19459,6 +19503,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       _zoneLineages = source._zoneLineages
       _removedKeys = source._removedKeys
       _awaitedProviders = source._awaitedProviders
+      _adoptionIndex = source._adoptionIndex
     }
   }
 
@@ -19507,6 +19552,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         case 800: try { try decoder.decodeRepeatedMessageField(value: &_storage._transferVerdicts) }()
         case 900: try { try decoder.decodeRepeatedMessageField(value: &_storage._removedKeys) }()
         case 901: try { try decoder.decodeRepeatedStringField(value: &_storage._awaitedProviders) }()
+        case 902: try { try decoder.decodeSingularUInt64Field(value: &_storage._adoptionIndex) }()
         case 960: try { try decoder.decodeRepeatedMessageField(value: &_storage._zoneLineages) }()
         default: break
         }
@@ -19610,6 +19656,9 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       if !_storage._awaitedProviders.isEmpty {
         try visitor.visitRepeatedStringField(value: _storage._awaitedProviders, fieldNumber: 901)
       }
+      if _storage._adoptionIndex != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._adoptionIndex, fieldNumber: 902)
+      }
       if !_storage._zoneLineages.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._zoneLineages, fieldNumber: 960)
       }
@@ -19653,6 +19702,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         if _storage._zoneLineages != rhs_storage._zoneLineages {return false}
         if _storage._removedKeys != rhs_storage._removedKeys {return false}
         if _storage._awaitedProviders != rhs_storage._awaitedProviders {return false}
+        if _storage._adoptionIndex != rhs_storage._adoptionIndex {return false}
         return true
       }
       if !storagesAreEqual {return false}

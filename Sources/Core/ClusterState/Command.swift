@@ -94,6 +94,8 @@ package struct Command: Hashable, Sendable {
         case stageBackup(BackupPart)
         /// Continue from the state in a backup, of which this many parts were stored.
         case restoreBackup(UInt64, parts: UInt32)
+        /// Take a step towards one state on all members, after one has replayed an old log.
+        case adopt(Adoption)
         /// Set the state's time back to the leader's, if most voters agree with it.
         case turnClockBack
         /// Store the ownership marks of records for a provider that cannot store them itself.
@@ -128,7 +130,7 @@ package struct Command: Hashable, Sendable {
     /// Names of further hosts whose guests the proposer may report, because their own agents
     /// cannot: they are missing or down.
     package let coveredNodes: [String]
-    /// Who asked for it; `nil` for what agents do by themselves, and below level 2.
+    /// Who asked for it; `nil` for what agents do by themselves.
     package let author: CommandAuthor?
 
     package init(

@@ -1,5 +1,5 @@
 import Inventory
-import Zones
+package import Zones
 
 extension ReplicatedState {
     /// Throws if the command raises the level above those that this program knows. Changes nothing.
@@ -10,14 +10,14 @@ extension ReplicatedState {
             case .found(_, let founder): cluster == nil ? founder?.level : nil
             default: nil
             }
-        guard let wanted, !knownLevels.contains(wanted) else { return }
+        guard let wanted, wanted > knownLevels.upperBound else { return }
         throw .levelTooHigh(wanted, supported: knownLevels.upperBound)
     }
 
     /// Carries out one command.
     ///
     /// - Parameter node: who proposed it; `nil` outside a log.
-    mutating func execute(_ command: Command, by node: NodeID?) -> CommandResult {
+    package mutating func execute(_ command: Command, by node: NodeID?) -> CommandResult {
         defer {
             settleAddresses()
             settleCededNames()
@@ -25,12 +25,12 @@ extension ReplicatedState {
         }
         lastSteps = []
         var steps = steps(of: command.body)
-        let before = rules.undoSkipsNoOps ? RepeatableEffect(of: command.body, in: self) : nil
+        let before = RepeatableEffect(of: command.body, in: self)
         let result = perform(command, by: node)
         if rules.knowsOwnCopies { transferVerdicts.follow(result.changes, among: zones) }
         if let before, before == RepeatableEffect(of: command.body, in: self) { return result }
         if case .editRecords(let edit) = command.body, !edit.isImport { steps += lastSteps }
-        if rules.acceptsEdits, result.outcome.refusal == nil { keepRevision(of: steps, command) }
+        if result.outcome.refusal == nil { keepRevision(of: steps, command) }
         return result
     }
 
@@ -73,6 +73,7 @@ extension ReplicatedState {
         case .restoreState(let restoration): return apply(restoration)
         case .stageBackup(let part): return (stage(part), [])
         case .restoreBackup(let number, let parts): return restoreBackup(number, parts: parts)
+        case .adopt(let step): return apply(step)
         case .turnClockBack: return (.done, turnClockBack(to: command.timeSeconds))
         default:
             let outcome = changeParts(command, by: node)
@@ -128,34 +129,20 @@ extension ReplicatedState {
         case .configure, .settleSettings, .reportHosts, .advance, .raiseLevel,
             .releaseBrake(.zones), .importZone, .removeZone, .reverseZone, .publishZone,
             .unsignZone, .restoreState, .stageBackup, .restoreBackup, .turnClockBack,
-            .changeNetwork, .edit:
+            .changeNetwork, .edit, .adopt:
             preconditionFailure("\(command.body) changes the zones' settings")
         }
         return .done
     }
 
     /// Derives the zones by the rules of a higher level.
-    mutating func raiseLevel(to level: UInt32) -> [ZoneChange] {
+    package mutating func raiseLevel(to level: UInt32) -> [ZoneChange] {
         let former = rules
         self.level = level
         settleHostDomain(under: settings)
         keepAllPointers()
-        if rules.managesLeases { zones.dateKeyedSets(atSeconds: clockSeconds) }
-        let changes = rederive(believing: former.believesSightings ? nil : heldMoves)
-        if rules.derivesNames, !former.derivesNames { awaitAddedNames() }
-        if rules.storesCededNames, !former.storesCededNames {
-            setCededLabels(NameCessions.inferred(in: self))
-        }
-        if rules.keepsSightings, !former.keepsSightings {
-            for (_, entry) in guests.sorted(by: { $0.key < $1.key })
-            where entry.goneAtSeconds == nil {
-                recordFurtherAddresses(of: entry.guest, after: nil)
-            }
-        }
-        if rules.guardsSignedCopies, !former.guardsSignedCopies {
-            // Secondaries have copied these zones already, and may sign them by themselves.
-            transferVerdicts = TransferVerdicts(allowing: zones.zones.keys)
-        }
+        zones.dateKeyedSets(atSeconds: clockSeconds)
+        let changes = rederive()
         if rules.knowsOwnCopies, !former.knowsOwnCopies {
             transferVerdicts.beginLineages(among: zones)
         }
@@ -191,11 +178,14 @@ extension ReplicatedState {
 // MARK: - Who may propose what
 
 extension ReplicatedState {
-    /// Why a command is refused for its term, its proposer or its level; `nil` if it is not.
-    private func objection(to command: Command, by node: NodeID?) -> Refusal? {
+    /// Why a command is refused for its term, its proposer, its level or a pause, if it is.
+    package func objection(to command: Command, by node: NodeID?) -> Refusal? {
         if let term = command.term, term < leaderTerm { return .deposed(term: leaderTerm) }
         if command.body.isLeaders, command.term == nil, node != nil, !members.isEmpty {
             return .notLeader
+        }
+        if adoptionIndex != nil, !command.body.passesPause {
+            return .levelUnsupported(.level(level))
         }
         if case .raiseLevel(let level) = command.body { return objection(toLevel: level) }
         return nil
@@ -216,7 +206,7 @@ extension Command.Body {
         switch self {
         case .advance, .recordWrites, .markPending, .raiseLevel, .publishZone, .keepSecret,
             .markGuestsPending,
-            .recordGuests, .keepMarks, .allocate(.end), .turnClockBack:
+            .recordGuests, .keepMarks, .allocate(.end), .turnClockBack, .adopt(.finish):
             true
         case .found, .configure, .settleSettings, .reportGuests, .reportHosts, .reportGone,
             .approve, .releaseBrake, .pausePublishing, .reportSDN, .reportMember, .requestJoin,
@@ -225,7 +215,8 @@ extension Command.Body {
             .removeZone, .reverseZone, .signZone, .unsignZone, .shareSecret, .hideGuest,
             .reportDevices, .reportResolver, .settleTransfers,
             .restoreState, .reportLinks, .forgetProvider, .provisionRecord, .reserveAddress,
-            .freeAddress, .allocate, .stageBackup, .restoreBackup, .changeNetwork, .edit, .keyed:
+            .freeAddress, .allocate, .stageBackup, .restoreBackup, .changeNetwork, .edit, .keyed,
+            .adopt(.request):
             false
         }
     }

@@ -12,7 +12,7 @@ extension ReplicatedState {
     /// they do at one level.
     package var digest: Digest128 {
         var octets = guestsDigest.octets + claimTable.digest.octets + staticIndex.digest.octets
-        if rules.tiesClaimsToGuests { octets += endedClaims.digest.octets }
+        octets += endedClaims.digest.octets
         let records =
             headRecords + serialRecords + brakeRecords + formerProviderRecords
             + staticZoneRecords + stageRecords + signedZoneRecords + guestLedgerRecords

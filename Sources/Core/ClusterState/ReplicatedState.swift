@@ -19,11 +19,16 @@ package struct ReplicatedState: Sendable {
     /// The offset from the log `index` to `order`, which decides who had a name or address first.
     /// After a restore, guests keep orders from the lost cluster's log, and new ones must be
     /// greater.
-    var orderOffset: UInt64 = 0
+    package internal(set) var orderOffset: UInt64 = 0
     /// The highest term that a leader's command carried.
     package internal(set) var leaderTerm: UInt64 = 0
     /// The level of the rules that zones are derived by.
     package internal(set) var level: UInt32
+    /// The rules of the old log that this node has replayed; `nil` if it has not. While it is set,
+    /// what is derived may differ from other members' states. It is not part of snapshots.
+    package var replay: ReplayRules?
+    /// The index from which changes are refused until all members adopt the leader's state.
+    package internal(set) var adoptionIndex: UInt64?
     /// The cluster's id; `nil` until it was founded.
     package internal(set) var cluster: ClusterID?
     /// The lost cluster whose marks at providers count as ours, after a restore from its backup;
@@ -65,14 +70,14 @@ package struct ReplicatedState: Sendable {
 
     /// The hosts, sorted by name.
     package internal(set) var hosts: [Host] = []
-    /// The domain of the hosts whose network has none. From level 5 on.
+    /// The domain of the hosts whose network has none.
     var hostDomain: DomainName?
     /// The links that hosts reported, by the host's name.
     package internal(set) var links: [String: HostLinks] = [:]
-    package internal(set) var zones: ZoneSet
-    package internal(set) var guests: [GuestID: GuestEntry] = [:]
+    package var zones: ZoneSet
+    package var guests: [GuestID: GuestEntry] = [:]
     /// What is pending for each provider of the settings, by name.
-    package internal(set) var providers: [String: ProviderLedger] = [:]
+    package var providers: [String: ProviderLedger] = [:]
     /// What is pending for each IPAM server of the settings, by name.
     package internal(set) var guestLedgers: [String: GuestLedger] = [:]
     /// What Proxmox's own networking publishes.
@@ -92,16 +97,16 @@ package struct ReplicatedState: Sendable {
     var endedClaims = ClaimTable()
     /// The devices that are no guests.
     package internal(set) var devices = DeviceTable(of: .devices)
-    /// The addresses that guests' MAC addresses use, besides the guests' own. From level 7 on.
+    /// The addresses that guests' MAC addresses use, besides the guests' own.
     package internal(set) var behindGuests = DeviceTable(of: .guests)
     /// The operator's entries for addresses.
     var entries = EntryTable()
-    /// The problems that the operator accepts. From level 5 on.
+    /// The problems that the operator accepts.
     package internal(set) var mutes = Mutes()
-    /// The resolvers that the leader checks. From level 6 on.
+    /// The resolvers that the leader checks.
     package internal(set) var resolvers = WatchedResolvers()
     /// Which zones secondaries may copy unsigned. From level 8 on.
-    package internal(set) var transferVerdicts = TransferVerdicts()
+    package var transferVerdicts = TransferVerdicts()
     /// The aliases of destroyed guests, the latest last.
     package internal(set) var orphanedAliases: [OrphanedAliases] = []
     /// The operator's recent changes, the latest last.
@@ -118,7 +123,7 @@ package struct ReplicatedState: Sendable {
     package internal(set) var updateKeys: [String: UpdateKey] = [:] {
         didSet { updateACMEKeys() }
     }
-    /// When an update last succeeded, keyed by the name of its key. From level 5 on.
+    /// When an update last succeeded, keyed by the name of its key.
     package internal(set) var keySuccessSeconds: [String: UInt64] = [:]
     /// The keys that no restore brings back. From level 9 on.
     var removedKeys = RemovedKeys()
@@ -190,7 +195,9 @@ package struct ReplicatedState: Sendable {
     package var networks: NetworkResolver { NetworkResolver(self, file: NetworkFile()) }
 
     /// The rules that zones are derived by.
-    package var rules: DerivationRules { DerivationRules(level: level) }
+    package var rules: DerivationRules {
+        DerivationRules(level: level, replay: replay ?? ReplayRules())
+    }
 
     /// Applies a command outside a log, for a result that no other node needs. The command gets the
     /// next index, and its time is not checked.
@@ -243,7 +250,7 @@ package struct ReplicatedState: Sendable {
     func merged(_ reported: [Host]) -> [Host] {
         let agents = members.values.filter { $0.kind == .full && !$0.isUninstalled }.map(\.name)
         // A zone needs a name server, even if all agents run outside Proxmox.
-        let namesAll = !rules.delegatesToMembers || !reported.contains { agents.contains($0.name) }
+        let namesAll = !reported.contains { agents.contains($0.name) }
         return reported.map { report in
             var host = report
             if host.addresses.isEmpty { host = hosts.first { $0.name == report.name } ?? report }

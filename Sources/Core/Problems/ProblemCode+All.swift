@@ -9,7 +9,7 @@ extension ProblemCode {
         zonesNotServed, noCluster,
         hostRemoved, hostRolledBack, logNotWritable, memberPortClosed, joinRefused, noQuorum,
         voterDead,
-        removedHostBack, hostSplitOff, twoClusters, hostTooOld,
+        removedHostBack, hostSplitOff, twoClusters, hostTooOld, upgradeUnfinished,
         memberStalled, workFailing, sharedSettingsUnusable, settingsNotInForce, providersDiffer,
         memberCertificateEnding, settingsWaiting, joinWaiting,
         zoneWithheld, zoneDisputed, zoneDiffersElsewhere, statesDiffer,
@@ -131,6 +131,11 @@ extension ProblemCode {
         "host_too_old", .error, .cluster, title: "Joining host is too old",
         "A host cannot join, since its version of pipam is too old.",
         remedies: "upgrade the package on NAME", see: "A host cannot join")
+    package static let upgradeUnfinished = Self(
+        "upgrade_unfinished", .error, .cluster, title: "Upgrade is unfinished",
+        "This host answers DNS queries, but takes no changes until every host is upgraded.",
+        remedies: "upgrade the package on the other hosts",
+        "if a host is gone for good, run `pipamctl cluster remove NAME`")
     package static let memberStalled = Self(
         "member_stalled", .error, .cluster, title: "Member makes no progress",
         "A member's replacement, change of vote or catching up has stood still for two minutes.",

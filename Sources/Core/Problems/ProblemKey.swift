@@ -84,7 +84,7 @@ extension ProblemCode {
     package var keyHead: KeyHead {
         switch self {
         case .noQuorum, .proxmoxNoQuorum, .statesDiffer, .settingsWaiting, .noDomain,
-            .publishingPaused, .versionsDiffer, .twoHosts, .settingsNotInForce:
+            .publishingPaused, .versionsDiffer, .twoHosts, .settingsNotInForce, .upgradeUnfinished:
             .cluster
         case .voterDead, .memberSilent, .leaderSilent, .leaderProblem, .proxmoxHostOffline,
             .removedHostBack, .providersDiffer, .joinWaiting, .networkNotApplied, .apiCallFailed,

@@ -82,12 +82,11 @@ package struct ReverseZone: Hashable, Sendable {
     ///
     /// - Parameter named: classless zones with given names, in place of those of their networks.
     package static func covering(
-        _ networks: some Sequence<CIDR>, isClassless: Bool, named: [ReverseZone] = [],
-        by rules: DerivationRules = .latest
+        _ networks: some Sequence<CIDR>, isClassless: Bool, named: [ReverseZone] = []
     ) throws(ReverseZoneError) -> [ReverseZone] {
         var zones = Set(named)
         for network in networks where !named.contains(where: { $0.network.contains(network) }) {
-            guard !isTooWide(network, by: rules) else { throw .wholeTree(network) }
+            guard !isTooWide(network) else { throw .wholeTree(network) }
             zones.formUnion(cut(network, isClassless: isClassless))
             guard zones.count <= comparedLimit else {
                 throw .tooMany(count: zones.count, limit: countLimit, under: .root)
@@ -107,9 +106,9 @@ package struct ReverseZone: Hashable, Sendable {
 
     /// Whether a network's reverse zones would replace other people's: no organisation has more
     /// than an IPv4 /8 or an IPv6 /16. Unique local addresses (RFC 4193) may be served as a whole.
-    package static func isTooWide(_ network: CIDR, by rules: DerivationRules = .latest) -> Bool {
+    package static func isTooWide(_ network: CIDR) -> Bool {
         if network.network.isIPv4 { return network.prefixLength < 8 }
-        let isOwn = rules.servesUniqueLocal && AddressClass.isUniqueLocal(network.network)
+        let isOwn = AddressClass.isUniqueLocal(network.network)
         return network.prefixLength < (isOwn ? 7 : 16)
     }
 

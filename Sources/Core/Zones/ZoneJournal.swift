@@ -260,8 +260,6 @@ extension ZoneSet {
                 continue
             }
             journals[apex] = journal
-            // Below level 8, an import raises a signed zone's serial in `serials` alone.
-            if !rules.raisesSignedSerials { zones[apex]?.serial = journal.serial }
         }
     }
 }

@@ -17,7 +17,7 @@ extension ZoneSet {
     /// The zone directly around another one; `nil` if there is none.
     package func outerZone(of inner: DomainName) -> DomainName? { inner.parent.flatMap(apex) }
 
-    /// The record sets by which the outer zone delegates an inner one, with glue. Empty at level 1.
+    /// The record sets by which the outer zone delegates an inner one, with glue.
     package func delegation(of inner: DomainName) -> [RecordSetKey] {
         guard let sets = outerZone(of: inner).flatMap({ zoneCuts[$0]?.sets }) else { return [] }
         return sets.keys.filter { $0.owner.isAtOrBelow(inner) }
@@ -30,7 +30,6 @@ extension ZoneSet {
 
     /// Adds the delegations of inner zones to zones that were rebuilt.
     mutating func divideAll() {
-        guard rules.separatesZones else { return }
         for outer in innerZones.keys {
             for step in divide(outer) {
                 _ = zones[outer]?.replace(step.key, with: step.wanted)

@@ -11,7 +11,9 @@ extension ZoneSet {
     /// - Parameter zone: the zone that the operator named, which need not exist yet; `nil` if none
     ///   was named. DS records at a zone's name belong to the zone around it.
     package func place(of key: RecordSetKey, in zone: DomainName? = nil) -> StaticKey {
-        guard rules.separatesZones, let home = apex(of: key.owner) else { return StaticKey(key) }
+        guard rules.replay.separatesZones, let home = apex(of: key.owner) else {
+            return StaticKey(key)
+        }
         let parents = key.type == .ds && key.owner == home ? outerZone(of: home) : nil
         guard let given = zone ?? parents, given != home, home.isAtOrBelow(given) else {
             return StaticKey(key)
@@ -62,8 +64,8 @@ extension ZoneSet {
 
     /// Records for the next commit that a non-guest set is about to change, and what its name had.
     mutating func markOwnSetTouched(_ key: RecordSetKey) {
-        let types = rules.sharesNames ? Set(ownSets(at: key.owner).keys) : []
-        touched.recordTouched(key, wasOwn: isOwn(key.owner), types: types)
+        let types = Set(ownSets(at: key.owner).keys)
+        touched.recordTouched(key, types: types)
     }
 
     /// Replaces all static records and zones, before `restore`.
@@ -94,7 +96,7 @@ extension ZoneSet {
 
     /// Whether the set comes from the operator or the settings, or would if it existed.
     func isOwn(_ key: RecordSetKey) -> Bool {
-        isOwn(key.owner) && (!rules.sharesNames || ownSets(at: key.owner)[key.type] != nil)
+        isOwn(key.owner) && ownSets(at: key.owner)[key.type] != nil
     }
 
     /// The PTR set at a name that follows from static service records in its zone (RFC 6763).
@@ -120,7 +122,7 @@ extension ZoneSet {
 
     /// Static records at a name leave no room there for a guest's set of a type.
     func isTaken(_ name: DomainName, from type: RecordType?) -> Bool {
-        guard rules.sharesNames, let type else { return statics.holds(name) }
+        guard let type else { return statics.holds(name) }
         return statics.types(at: name).contains { $0.leavesNoRoom(for: type) }
     }
 
@@ -148,7 +150,7 @@ extension ZoneSet {
         for set in statics.sets(at: name) {
             if set.key.type == .cname { return [.cname: set] }
             // A zone's DS records are in the zone around it.
-            if set.key.type == .ds, rules.separatesZones, zones[name] != nil { continue }
+            if set.key.type == .ds, zones[name] != nil { continue }
             let ours = set.key.type == .ns && !isStaticZone(name) ? sets[.ns] : nil
             sets[set.key.type] =
                 ours.map { ours in
@@ -168,15 +170,6 @@ extension ZoneSet {
     /// Whether the record set is written to providers.
     package func isForProviders(_ key: RecordSetKey) -> Bool {
         key.type.isForProviders && (!fixed.hostSets.contains(key) || statics.sets[key] != nil)
-    }
-
-    /// At level 1, the change that gives the outer zone the NS set of an inner one. From level 2
-    /// on, `divide` makes delegations.
-    func delegation(of key: RecordSetKey, as wanted: RecordSet?) -> (DomainName, HeldSet)? {
-        guard !rules.separatesZones, key.type == .ns, zones[key.owner] != nil,
-            let outer = key.owner.parent.flatMap(apex)
-        else { return nil }
-        return (outer, HeldSet(key: key, current: zones[outer]?.set(key), wanted: wanted))
     }
 }
 
@@ -202,7 +195,6 @@ extension ZoneSet {
     /// - Parameter type: the type of the static set that would be added; `nil` for one that leaves
     ///   guests nothing there.
     package func occupants(of name: DomainName, losingTo type: RecordType? = nil) -> Set<GuestID> {
-        let type = rules.sharesNames ? type : nil
         let isLost = { (guests: RecordType) in
             type?.leavesNoRoom(for: guests) ?? true && self.obstacle(at: name, to: guests) == nil
         }
@@ -221,14 +213,14 @@ extension ZoneSet {
     package func occupants(ofZone apex: DomainName) -> Set<GuestID> {
         let names = [apex] + claimedNames(below: [apex])
         return names.reduce(into: []) { guests, name in
-            let isInside = rules.separatesZones && self.apex(of: name)?.isAtOrBelow(apex) ?? false
+            let isInside = self.apex(of: name)?.isAtOrBelow(apex) ?? false
             if !isInside { guests.formUnion(occupants(of: name)) }
         }
     }
 
     /// The guest whose records already have all data of a static set; `nil` if none does.
     package func guest(saying set: RecordSet) -> GuestID? {
-        guard rules.sharesNames, RecordType.published.contains(set.key.type),
+        guard RecordType.published.contains(set.key.type),
             let current = self.set(set.key), set.data.allSatisfy({ current.data.contains($0) })
         else { return nil }
         return occupants(of: set.key.owner, losingTo: set.key.type).min()

@@ -63,8 +63,8 @@ package struct ZoneSet: Sendable {
     package mutating func setClaims(_ claims: [StampedClaim], of guest: GuestID) {
         let previous = index.claims(of: guest)
         guard previous != claims else { return }
-        if rules.believesSightings { guestChanges.recordChange(from: previous, to: claims) }
-        if rules.brakesGuests { evidentChanges.recordChange(from: previous, to: claims) }
+        guestChanges.recordChange(from: previous, to: claims)
+        evidentChanges.recordChange(from: previous, to: claims)
         touch(previous)
         index.replace(of: guest, with: claims)
         touch(claims)
@@ -78,9 +78,6 @@ package struct ZoneSet: Sendable {
         award()
         var open: [DomainName: [HeldSet]] = [:]
         for (key, wanted) in wantedSets() where wanted != nil || !hasPlaceholder(key) {
-            if let (outer, set) = delegation(of: key, as: wanted) {
-                open[outer, default: []].append(set)
-            }
             guard let apex = apex(of: key.owner), !staysHeld(key, wanted, in: apex) else {
                 continue
             }
@@ -115,7 +112,7 @@ package struct ZoneSet: Sendable {
     private func staysHeld(
         _ key: RecordSetKey, _ wanted: RecordSet?, in apex: DomainName
     ) -> Bool {
-        guard rules.sharesNames, touched.isOperators, let held = brakes[apex]?.held[key] else {
+        guard touched.isOperators, let held = brakes[apex]?.held[key] else {
             return false
         }
         return held.wanted == wanted && !isOwn(key)
@@ -124,9 +121,8 @@ package struct ZoneSet: Sendable {
 
     /// Updates the zone's count of record sets that do not come from guests.
     private mutating func count(_ set: HeldSet, in apex: DomainName) {
-        guard let wasOwnName = touched.wasOwn[set.key.owner] else { return }
-        let former = touched.formerTypes[set.key.owner]
-        let wasOwn = rules.sharesNames ? former?.contains(set.key.type) ?? false : wasOwnName
+        guard let former = touched.formerTypes[set.key.owner] else { return }
+        let wasOwn = former.contains(set.key.type)
         let before = wasOwn && set.current != nil ? 1 : 0
         let after = isOwn(set.key) && set.wanted != nil ? 1 : 0
         fixedCounts[apex, default: 0] += after - before
@@ -168,9 +164,6 @@ extension ZoneSet {
         // Most names have an entry for A, AAAA and CNAME.
         wanted.reserveCapacity(3 * touched.names.count + touched.addresses.count)
         for name in touched.names {
-            guard touched.wasOwn[name] != nil || rules.sharesNames || !isOwn(name) else {
-                continue
-            }
             for (type, set) in wantedSets(at: name) {
                 wanted[RecordSetKey(owner: name, type: type)] = .some(set)
             }
@@ -189,29 +182,26 @@ extension ZoneSet {
     private func wantedSets(at name: DomainName) -> [RecordType: RecordSet?] {
         var sets: [RecordType: RecordSet] = [:]
         var types: [RecordType] = [.a, .aaaa, .cname]
-        let isOwn = isOwn(name)
-        if isOwn {
+        if isOwn(name) {
             sets = ownSets(at: name)
             types.append(.ptr)
         }
-        if !isOwn || rules.sharesNames {
-            for (type, set) in forwardSets(of: name)
-            where sets[type] == nil && obstacle(at: name, to: type) == nil {
-                sets[type] = set
-            }
-            addProvisioned(at: name, to: &sets)
-            for (set, cover) in keyedSets(at: name) {
-                let type = set.records.key.type
-                types.append(type)
-                if cover == nil { sets[type] = set.records.joined(to: sets[type]) }
-            }
+        for (type, set) in forwardSets(of: name)
+        where sets[type] == nil && obstacle(at: name, to: type) == nil {
+            sets[type] = set
+        }
+        addProvisioned(at: name, to: &sets)
+        for (set, cover) in keyedSets(at: name) {
+            let type = set.records.key.type
+            types.append(type)
+            if cover == nil { sets[type] = set.records.joined(to: sets[type]) }
         }
         types += touched.ownTypes[name] ?? []
         var wanted: [RecordType: RecordSet?] = [:]
         for type in types { wanted[type] = .some(sets[type]) }
         // Sets that a static CNAME had replaced come back when it is removed.
         for (type, set) in sets { wanted[type] = .some(set) }
-        for type in FixedRecords.types where touched.wasOwn[name] != nil {
+        for type in FixedRecords.types where touched.formerTypes[name] != nil {
             wanted[type] = .some(sets[type])
         }
         return wanted
@@ -265,24 +255,22 @@ extension ZoneSet {
     /// - Parameter hosts: the hosts' names and addresses. Unless the settings exclude hosts, they
     ///   are published, and serve as name servers if none are configured.
     /// - Parameter isOperators: only static records changed, which the brake lets through.
-    /// - Parameter sightings: the held record sets that the new rules exempt from the brake; `nil`
-    ///   if the rules are unchanged.
     /// - Parameter change: the change to the cluster's settings; `nil` if they are unchanged.
     package mutating func configure(
         _ settings: ZoneSettings, hosts: [ZoneSettings.NameServer], isOperators: Bool = false,
-        believing sightings: Set<RecordSetKey>? = nil, after change: SettingsChange? = nil,
+        after change: SettingsChange? = nil,
         atSeconds seconds: UInt64
     ) -> [ZoneChange] {
         let before = zones
         let fixedNames = fixed.names.union(cutOwners).union(placeholders.values.joined())
-        origins = ChangeOrigins(sightings: withPointers(sightings ?? []))
+        origins = ChangeOrigins()
         rebuild(settings, hosts: hosts)
-        if let change, rules.chargesOwnRemovals {
+        if let change {
             origins.sightings.formUnion(excused(by: change, since: before))
         }
         hold(
             since: before, fixedNames: fixedNames, isOperators: isOperators,
-            isFirstCheck: sightings != nil, atSeconds: seconds)
+            atSeconds: seconds)
         divideAll()
         addAllPlaceholders()
         return changes(since: before, atSeconds: seconds)
@@ -327,7 +315,6 @@ extension ZoneSet {
             }
         }
         findInnerZones()
-        if !rules.separatesZones { delegateInnerZones() }
         if let listed = listZones() {
             zones[listed.apex] = listed
             catalog = listed.apex
@@ -355,17 +342,6 @@ extension ZoneSet {
             innerZones[outer, default: []].append(inner)
         }
         innerZones = innerZones.mapValues { $0.sorted() }
-    }
-
-    /// Adds each child zone's NS records to its parent zone. Without this delegation, the parent
-    /// would deny that the child's name exists (RFC 1034 section 4.2.1).
-    private mutating func delegateInnerZones() {
-        for inner in zones.keys {
-            let key = RecordSetKey(owner: inner, type: .ns)
-            guard let outer = inner.parent.flatMap(apex), let servers = zones[inner]?.set(key)
-            else { continue }
-            _ = zones[outer]?.replace(key, with: servers)
-        }
     }
 
     private func makeZones(servers: [ZoneSettings.NameServer]) -> [DomainName: Zone] {

@@ -94,12 +94,7 @@ struct Keys: AsyncParsableCommand {
             let present = try await client.answer(to: KeyAPI.list()).keys.first {
                 $0.name == request.name
             }
-            let shown: UpdateKeyAnswer
-            do { shown = try await client.answer(to: KeyAPI.set(request)) } catch {
-                // An agent before 0.5.0 has no dry run. Any other fault comes up again.
-                guard case .invalid = error else { throw error }
-                return true
-            }
+            let shown = try await client.answer(to: KeyAPI.set(request))
             guard shown.key.sets < (present?.sets ?? 0) else { return true }
             try StandardStreams.emit(shown.text)
             return try question.confirm()

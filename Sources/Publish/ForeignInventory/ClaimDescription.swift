@@ -2,7 +2,7 @@ package import Planning
 
 /// How one kind of server describes a claim's address, and whether somebody has edited that.
 ///
-/// As with a guest's fields, the mark has a digest of what pipam wrote. A mark from before level 7
+/// As with a guest's fields, the mark has a digest of what pipam wrote. A mark from before 0.7.0
 /// has none, so the text is compared with what pipam would have written.
 package protocol ClaimDescription {
     associatedtype Field: InventoryField
@@ -30,9 +30,9 @@ extension ClaimDescription {
     }
 
     /// The digest of the description, keyed by field name, to store with a new address so that
-    /// later edits show. Empty unless `label.isRecorded`.
+    /// later edits show.
     package static func written(for label: AddressLabel) -> [String: String] {
-        label.isRecorded ? [field: Field.digest(plain(text(for: label.holder)))] : [:]
+        [field: Field.digest(plain(text(for: label.holder)))]
     }
 
     /// Whether a row's description still says what pipam wrote.

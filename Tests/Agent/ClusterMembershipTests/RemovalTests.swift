@@ -71,13 +71,6 @@ import Testing
         #expect(known.isRemoved(by: report, of: Self.node(2)))
     }
 
-    @Test func anEarlierVersionShowsItsRecoveryByItsNumber() {
-        let known = knowledge(members: [1, 2])
-        #expect(known.isRemoved(byNumber: 55, of: Self.node(2)))
-        #expect(!known.isRemoved(byNumber: 102, of: Self.node(2)))
-        #expect(!known.isRemoved(byNumber: 55, of: Self.node(3)))
-    }
-
     @Test func ofTwoRecoveriesTheLaterCounts() {
         let report = { (seconds: UInt64?) in
             MembershipReport(name: "pve9", hasRemovedReceiver: true, recoveredSeconds: seconds)

@@ -161,7 +161,7 @@ import Testing
         try hear([old], thenWait: 86_399)
         #expect(statuses == [.preferred])
         wait(1)
-        #expect(statuses == [.expired] && host.reported[link]?[0].atLevelFive.status == .preferred)
+        #expect(statuses == [.expired])
         try hear([new], from: 2)
         #expect(statuses == [.ended, .preferred])
     }

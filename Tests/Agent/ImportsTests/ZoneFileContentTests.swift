@@ -62,7 +62,7 @@ import Zones
     // MARK: Times
 
     /// RFC 2308 section 3: MINIMUM may be a day while the SOA record's own TTL is five minutes. The
-    /// shorter one holds for negative answers; level 1 uses it for both.
+    /// shorter one holds for negative answers.
     @Test(arguments: [
         ("a.test. 300", UInt32(300)), ("$TTL 600\na.test.", 600), ("a.test.", 86_400),
         ("a.test. 90000", 90_000),
@@ -71,9 +71,6 @@ import Zones
         let file = "\(head) SOA ns.a.test. h.a.test. 1 7200 3600 1209600 86400"
         let zone = try #require(try read(file).zone)
         #expect(zone.times?.ttl == ttl && zone.times?.negative == 86_400)
-        #expect(DerivationRules.latest.readable(zone) == zone)
-        let former = DerivationRules(level: 1).readable(zone).times
-        #expect(former?.ttl == nil && former?.negative == min(ttl, 86_400))
     }
 
     // MARK: What hosters write

@@ -20,17 +20,4 @@ import Testing
         #expect(reported.map(\.subject) == [dead.subject, blocked.subject])
         #expect(reported.allSatisfy { $0.sinceSeconds != nil })
     }
-
-    @Test func aLeaderWithoutCodesIsNotTakenForWell() {
-        let provider = { (name: String, state: StatusAnswer.ProviderState) in
-            StatusAnswer.Provider(
-                name: name, server: "", state: state, owedEntries: 0, conflicts: 0)
-        }
-        let reported = StatusAnswer(
-            version: "0.2.0", host: "pve1", stateIndex: 1, time: 1, uptimeSeconds: 1,
-            isPublishingPaused: false,
-            providers: [provider("netbox", .failing), provider("powerdns", .inStep)])
-        #expect(
-            reported.problemsKnownToLeader(named: "pve1").map(\.subject) == [.provider("netbox")])
-    }
 }

@@ -160,7 +160,7 @@ import Zones
     @Test func aSnapshotMakesTheSameStateElsewhere() async throws {
         let alone = try await alone()
         try await alone.stateStore.propose(try reports(), atSeconds: cluster.seconds + 1)
-        let capture = await alone.stateStore.capture()
+        let capture = try #require(await alone.stateStore.capture())
         let before = await alone.stateStore.state
         // Changes after the capture are not in it.
         try await alone.stateStore.propose(try reports("web2"), atSeconds: cluster.seconds + 2)
@@ -178,7 +178,7 @@ import Zones
     @Test(.timeLimit(.minutes(1))) func aSnapshotIsSeenByThoseWhoWait() async throws {
         let alone = try await alone()
         try await alone.stateStore.propose(try reports(), atSeconds: cluster.seconds + 1)
-        let capture = await alone.stateStore.capture()
+        let capture = try #require(await alone.stateStore.capture())
         let stateStore = StateStore(node: NodeID(high: 1, low: 2), incarnation: 1) { _ in }
         let waiting = Task {
             await stateStore.wait(within: .seconds(3_600)) { $0.guests.count == 1 }
@@ -191,7 +191,7 @@ import Zones
     @Test func zonesThatASnapshotDoesNotHaveGo() async throws {
         let alone = try await alone()
         let empty = StateStore(node: NodeID(high: 1, low: 2), incarnation: 1) { _ in }
-        let capture = await empty.capture()
+        let capture = try #require(await empty.capture())
         let zones = await alone.stateStore.state.zones.zones.keys.sorted()
         try await alone.stateStore.restore(descriptor(0), nextChunk: capture.nextChunk)
         #expect(publisher.published.suffix(2) == zones.map { .removed(apex: $0) }[...])

@@ -112,7 +112,7 @@ import Zones
 
         /// The third takes over the state of the first.
         func heal() async throws {
-            let capture = await nodes[0].stateStore.capture()
+            let capture = try #require(await nodes[0].stateStore.capture())
             try await nodes[2].stateStore.restore(
                 SnapshotDescriptor(
                     index: capture.appliedIndex, term: 1, file: 1, sizeOctets: 1,

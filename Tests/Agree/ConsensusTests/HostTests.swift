@@ -294,9 +294,23 @@ import Testing
         }
     }
 
-    /// Entries that took long to apply are in a snapshot; a stop writes another one with the rest.
-    @Test func aRestartAppliesNothingAgain() async throws {
-        let first = try node(1, of: 1) { $0.snapshotCost = .nanoseconds(1) }
+    @Test func aSnapshotIsWrittenWhenTheStateMachineAsksForOne() async throws {
+        let node = try node(1, of: 1) { $0.snapshotCost = .seconds(3_600) }
+        try await running([node]) {
+            _ = try await leader(of: [node])
+            await propose(0..<3, at: node)
+            await node.journal.wait(for: 3)
+            #expect(node.host.lastSnapshot() == nil)
+            _ = await node.host.propose(Journal.urgent)
+            while node.host.lastSnapshot() == nil { await Task.yield() }
+            #expect(await node.journal.index == node.host.lastSnapshot()?.descriptor.index)
+        }
+    }
+
+    /// A stop writes a snapshot of what no earlier one has, however quick it was to apply.
+    @Test(arguments: [Duration.nanoseconds(1), .seconds(3_600)])
+    func aRestartAppliesNothingAgain(snapshotCost: Duration) async throws {
+        let first = try node(1, of: 1) { $0.snapshotCost = snapshotCost }
         try await running([first]) {
             _ = try await leader(of: [first])
             await propose(0..<200, at: first)

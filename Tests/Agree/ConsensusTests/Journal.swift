@@ -4,21 +4,25 @@ import Synchronization
 
 /// All commands that were ever applied, in order.
 actor Journal: StateMachine {
+    /// The command after which a snapshot is needed at once.
+    static let urgent: [UInt8] = [255, 255, 255]
+
     private(set) var commands: [[UInt8]] = []
     private(set) var index: UInt64 = 0
     private(set) var restored: [UInt64] = []
     private var waiting: [(count: Int, CheckedContinuation<Void, Never>)] = []
 
-    func apply(_ entries: [CommittedEntry]) {
+    func apply(_ entries: [CommittedEntry]) -> SnapshotNeed {
         for entry in entries {
             precondition(entry.index == index + 1, "entry \(entry.index) after \(index)")
             index = entry.index
             if case .command(let octets) = entry.content { commands.append(octets) }
         }
         wake()
+        return commands.last == Self.urgent ? .now : .whenDue
     }
 
-    func capture() -> SnapshotCapture {
+    func capture() -> SnapshotCapture? {
         let chunks = Mutex(commands.map { [UInt8($0.count)] + $0 }[...])
         return SnapshotCapture(appliedIndex: index) { chunks.withLock { $0.popFirst() } }
     }

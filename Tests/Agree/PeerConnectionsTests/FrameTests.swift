@@ -84,7 +84,12 @@ import Testing
         let octets = hello.encoded()
         #expect(Hello(octets) == hello)
         #expect(Hello(octets + [1, 2]) == hello)
-        for count in 0..<octets.count { #expect(Hello(Array(octets.prefix(count))) == nil) }
+        for count in 0..<octets.count - 4 { #expect(Hello(Array(octets.prefix(count))) == nil) }
+        // An agent before 0.8.0 ends its hello without the list of its starts.
+        #expect(hello.objectionToVersion(isAgent: true) == nil)
+        let old = Hello(Array(octets.dropLast(4)))
+        #expect(old?.objectionToVersion(isAgent: true)?.contains("upgrade") == true)
+        #expect(old != nil && old?.objectionToVersion(isAgent: false) == nil)
     }
 
     @Test func aHelloWithOddTextIsRefused() {

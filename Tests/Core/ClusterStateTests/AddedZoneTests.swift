@@ -14,8 +14,8 @@ import Testing
         return AddedNetwork(network, names: .inDomain(try StateUnderTest.name(zone)))
     }
 
-    private func test(level: UInt32 = 5, getsAddedZones: Bool?) throws -> StateUnderTest {
-        var test = try StateUnderTest(level: level) {
+    private func test(getsAddedZones: Bool?) throws -> StateUnderTest {
+        var test = try StateUnderTest {
             $0.providers[name] = ProviderSettings(
                 isAutomaticallyApproved: true, getsAddedZones: getsAddedZones)
         }
@@ -46,8 +46,8 @@ import Testing
         #expect(test.state.isApproved(provider: name, zone: zone))
     }
 
-    @Test(arguments: [4, 5] as [UInt32]) func recordsGoWithTheNetwork(level: UInt32) throws {
-        var test = try test(level: level, getsAddedZones: level == 5 ? true : nil)
+    @Test func recordsGoWithTheNetwork() throws {
+        var test = try test(getsAddedZones: true)
         let written = pending(test)
         #expect(written.count == 2)
         try write(&test)
@@ -55,11 +55,11 @@ import Testing
         let version = try #require(test.state.pendingSettings?.version)
         try test.apply(.settleSettings(version: version, isApproved: true))
         try test.restart()
-        #expect(pending(test) == (level == 5 ? written : []))
-        #expect(test.state.addedZones(at: name).count == (level == 5 ? 1 : 0))
+        #expect(pending(test) == written)
+        #expect(test.state.addedZones(at: name).count == 1)
         try write(&test)
         try test.restart()
         #expect(test.state.addedZones(at: name).isEmpty)
-        #expect(test.state.zonesLeftBehind(at: name) == (level == 5 ? [] : [zone]))
+        #expect(test.state.zonesLeftBehind(at: name) == [])
     }
 }

@@ -84,11 +84,6 @@ import Testing
         #expect(idle() == [1])
     }
 
-    @Test mutating func levelOneKnowsNothingOfIt() throws {
-        lab = try StateUnderTest(level: 1)
-        #expect(throws: ClusterStateError.self) { try begin(1) }
-    }
-
     // MARK: Leaving out what others hold
 
     private func ranges(_ hosts: [Int]) throws -> [AddressRange] {

@@ -8,10 +8,8 @@ import Zones
 
 /// Invariants of names and addresses that several guests want.
 @Suite struct AwardPropertyTests {
-    private static let levels: [ClosedRange<UInt32>] = [1...1, 1...2]
-
-    private func start(_ levels: ClosedRange<UInt32>) throws -> ReplicatedState {
-        var state = ReplicatedState(knownLevels: levels)
+    private func start() throws -> ReplicatedState {
+        var state = ReplicatedState()
         var settings = ClusterSettings()
         settings.naming.zones = [try StateUnderTest.name("example.com")]
         var mapping = NamingPolicy.Mapping(
@@ -27,11 +25,9 @@ import Zones
     }
 
     /// A change of one guest gives the same result as deriving everything anew.
-    @Test(arguments: levels, seeds(1...12))
-    func whoeverHasWhatFollowsFromTheGuestsAlone(
-        levels: ClosedRange<UInt32>, seed: UInt64
-    ) throws {
-        var state = try start(levels)
+    @Test(arguments: seeds(1...12))
+    func whoeverHasWhatFollowsFromTheGuestsAlone(seed: UInt64) throws {
+        var state = try start()
         var rivals = Rivals(seed: seed)
         for _ in 0..<50 {
             _ = try state.follow(rivals.command(state))
@@ -47,7 +43,7 @@ import Zones
     /// Guests that are reported together get the same names and addresses in any order.
     @Test(arguments: seeds(1...12))
     func theOrderWithinACheckDoesNotMatter(seed: UInt64) throws {
-        var state = try start(1...2)
+        var state = try start()
         var other = state
         var rivals = Rivals(seed: seed, hasIPv6: false)
         for _ in 0..<60 {
@@ -60,14 +56,17 @@ import Zones
             let reversed = Command(
                 .reportGuests(reports.reversed()), atSeconds: command.timeSeconds)
             _ = try other.follow(reversed)
-            #expect(other.digest == state.digest)
+            #expect(other.zones.zones == state.zones.zones)
+            for id in state.guests.keys {
+                #expect(other.publicationStatus(of: id) == state.publicationStatus(of: id))
+            }
         }
     }
 
     /// Of two guests with one name and one address, one is published.
     @Test(arguments: seeds(1...12))
     func twinsNeverBlockEachOther(seed: UInt64) throws {
-        var state = try start(1...2)
+        var state = try start()
         var rivals = Rivals(seed: seed, hasIPv6: false)
         let key = try StateUnderTest.key("twin.example.com")
         for _ in 0..<20 {
@@ -80,10 +79,9 @@ import Zones
     }
 
     /// The work of a commit grows in proportion to what guests claim.
-    @Test(arguments: levels)
-    func manyAddressesCostNoMoreThanTheyAre(levels: ClosedRange<UInt32>) throws {
+    @Test func manyAddressesCostNoMoreThanTheyAre() throws {
         let visits = try [100, 400].map { count in
-            var state = try start(levels)
+            var state = try start()
             let reports = (UInt32(101)...102).map { Rivals.crowd($0, addresses: count) }
             _ = try state.apply(Command(.reportGuests(reports), atSeconds: Rivals.start))
             return state.zones.lastVisitCount

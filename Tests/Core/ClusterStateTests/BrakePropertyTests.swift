@@ -48,8 +48,8 @@ import Zones
     }
 
     /// No zone loses or changes more within an hour than the brake allows, and none loses its last
-    /// set. From level 2 on, a guest with a new address does not count: its name stays. From level
-    /// 6 on, a guest that has its name back no longer counts.
+    /// set. A guest with a new address does not count: its name stays. A guest
+    /// that has its name back no longer counts.
     @Test(arguments: seeds(1...20), DerivationRules.knownLevels)
     func noHourTakesMoreThanTheBrakeAllows(seed: UInt64, level: UInt32) throws {
         var random = RandomInventory(seed: seed)
@@ -62,7 +62,7 @@ import Zones
             switch random.number(in: 0...3) {
             case 0:
                 let vmids = guests..<guests + random.number(in: 1...25)
-                if level < 3 { try test.destroy(vmids) } else { try test.blank(vmids) }
+                try test.blank(vmids)
             case 1:
                 let offset = random.number(in: 0...1) * 1_000
                 try test.apply(
@@ -78,18 +78,18 @@ import Zones
                 let after = test.state.zones.zones[apex]
                 let lost = zone.keys(differentFrom: after).filter { key in
                     zone.set(key) != nil && !key.type.isAuthority
-                        && (level == 1 || key.type == .a && after?.set(key) == nil)
+                        && key.type == .a && after?.set(key) == nil
                 }
-                if level >= 6 { steps[apex]?.removeAll { after?.set($0.key) != nil } }
+                steps[apex]?.removeAll { after?.set($0.key) != nil }
                 steps[apex, default: []] += lost.map { (test.time, $0) }
                 peaks[apex] = max(peaks[apex] ?? 0, zone.count)
                 let hour = steps[apex, default: []].count {
                     test.time - $0.atSeconds < Brake.windowSeconds
                 }
                 #expect(hour <= max(Brake.free, (peaks[apex, default: 0] + hour) / 10))
-                // One of the sets is the NS set. From level 3 on, one guest may be the last to go.
+                // One of the sets is the NS set. One guest may be the last to go.
                 let count = test.state.zones.zones[apex]?.count ?? 0
-                #expect(zone.count <= (level < 3 ? 1 : 2) || count > 1)
+                #expect(zone.count <= 2 || count > 1)
             }
         }
     }

@@ -37,10 +37,19 @@ import Testing
                 ClaimSettlement(action, pool: pool, key: key, grantedAtIndex: index)), by: 1)
     }
 
+    private func detail(of refusal: Refusal) -> String {
+        switch refusal {
+        case .excluded(let address, _), .outsideRange(let address): "\(address)"
+        case .subnetFull(let subject), .noClaim(let subject): "\(subject)"
+        case .unknownSubnet(let pool): "\(pool)"
+        default: refusal.holder ?? ""
+        }
+    }
+
     private func text(_ outcome: Outcome) -> String {
         switch outcome {
         case .claimed(let claim): "\(claim.address)"
-        case .refused(let refusal): "\(refusal.reason) \(refusal.legacyDetail)"
+        case .refused(let refusal): "\(refusal.reason) \(detail(of: refusal))"
         default: "\(outcome)"
         }
     }

@@ -1,4 +1,5 @@
 import Inventory
+import Migration
 import Testing
 
 @testable import ClusterState
@@ -42,7 +43,7 @@ struct ClusterUnderTest {
 
     static func node(_ number: Int) -> NodeID { NodeID(high: 1, low: UInt64(number)) }
 
-    static func member(_ number: Int, _ name: String, level: UInt32 = 1) -> Member {
+    static func member(_ number: Int, _ name: String, level: UInt32 = Level.v080) -> Member {
         Member(
             node: node(number), replica: UInt64(100 + number), name: name,
             addresses: ["\(name):8553"], version: "1", level: level)
@@ -87,7 +88,8 @@ struct ClusterUnderTest {
     @discardableResult
     mutating func apply(_ proposal: Proposal) throws -> Applied {
         index += 1
-        return try state.apply(proposal: proposal.encoded(), index: index)
+        let decoded = try Proposal(decoding: proposal.encoded(), cluster: state.cluster)
+        return try Migration.apply(decoded, at: index, to: &state)
     }
 
     @discardableResult
@@ -114,7 +116,7 @@ struct ClusterUnderTest {
     mutating func restart() throws {
         let digest = state.digest
         let snapshot = state.snapshot()
-        state = try ReplicatedState(snapshot: snapshot, knownLevels: state.knownLevels)
+        state = try ReplicatedState(anySnapshot: snapshot)
         #expect(state.snapshot() == snapshot)
         #expect(state.digest == digest)
     }

@@ -36,7 +36,7 @@ import Testing
         var writer = SnapshotWriter(state)
         var octets: [UInt8] = []
         while let chunk = writer.next() { octets += chunk }
-        return try ReplicatedState(snapshot: octets)
+        return try ReplicatedState(anySnapshot: octets)
     }
 
     private var addresses: [String] { state.devices.addresses.sorted().map { "\($0.address)" } }
@@ -47,8 +47,6 @@ import Testing
         try apply(.reportDevices(report))
         #expect(!state.isChange(report, atSeconds: Self.noon + Self.day / 3))
         #expect(state.isChange(report, atSeconds: Self.noon + Self.day / 2))
-        let earlier = ReplicatedState(knownLevels: 1...3)
-        #expect(!earlier.isChange(report, atSeconds: Self.noon))
     }
 
     @Test mutating func phonesAreForgottenBeforePrinters() throws {
@@ -110,7 +108,7 @@ import Testing
 
     @Test(arguments: [4, 5] as [UInt32])
     mutating func aProxyKeepsEverySenderFromLevelFive(level: UInt32) throws {
-        state = ReplicatedState(knownLevels: 1...level)
+        state = ReplicatedState(level: level)
         try apply(.found(ClusterID(high: 1, low: 2)))
         try hear([try device(1, mac: 1), try device(2, mac: 1)])
         try hear(try (10...40).map { try device($0, mac: 1, isReply: true) })
@@ -120,7 +118,7 @@ import Testing
 
     @Test(arguments: [4, 5] as [UInt32])
     mutating func aDestroyedGuestIsADeviceUntilItIsBack(level: UInt32) throws {
-        state = ReplicatedState(knownLevels: 1...level)
+        state = ReplicatedState(level: level)
         try apply(.found(ClusterID(high: 1, low: 2)))
         let moved = try device(5, mac: 5)
         let report = try StateUnderTest().report(100) { $0.interfaces[0].mac = moved.mac }
@@ -150,15 +148,6 @@ import Testing
         #expect(state.addressTable.entry(of: ScopedAddress(moved.address)).others.isEmpty)
         try apply(.reportGone([report.guest.id]), after: seconds)
         #expect(addresses == kept)
-    }
-
-    @Test func anEarlierLevelGetsNoPortAndNoSilence() throws {
-        var seen = try device(5, mac: 5)
-        #expect(Command.Body.reportDevices(DeviceReport([seen], in: pool)).level == 4)
-        #expect(
-            Command.Body.reportDevices(DeviceReport([], in: pool, silent: [seen.key])).level == 8)
-        seen.port = Device.Port(vmid: 100, interface: "net0")
-        #expect(Command.Body.reportDevices(DeviceReport([seen], in: pool)).level == 8)
     }
 
     /// Reports a round of questions about 10.0.0.5, which these devices answer.

@@ -42,7 +42,7 @@ import Zones
     private mutating func delete(_ subject: ReservationEnd.Subject? = nil) throws {
         let end = ReservationEnd(
             try subject ?? .key(.mac(mac(1))), in: pool, outsideHolders: OutsideHolders(["row"]))
-        try lab.apply(lab.state.rules.readable(.freeAddress(end)))
+        try lab.apply(.freeAddress(end))
     }
 
     private mutating func add(_ use: Use, _ number: Int = 1) throws {
@@ -124,13 +124,5 @@ import Zones
         try add(.record)
         try delete(.address(address))
         #expect(try reserve(2, bondedWith: 1) && reserve(1, bondedWith: 2))
-    }
-
-    @Test mutating func levelSevenRemembersNothing() throws {
-        lab = try StateUnderTest(level: Level.v070)
-        #expect(try reserve())
-        try add(.record)
-        try delete()
-        #expect(try !reserve())
     }
 }

@@ -68,9 +68,9 @@ import Zones
         #expect((cluster.state.endedClaim(on: try address(1)) != nil) == (level == 6 && last == 9))
     }
 
-    @Test(arguments: [(UInt32(5), "anna", false), (6, "anna", true), (6, "ben", false)])
-    func onlyOnesOwnClaimFollowsAnEdit(level: UInt32, claimant: String, isNoted: Bool) throws {
-        var state = try cluster(devices: 1, level: level).state
+    @Test(arguments: [("anna", true), ("ben", false)])
+    func onlyOnesOwnClaimFollowsAnEdit(claimant: String, isNoted: Bool) throws {
+        var state = try cluster(devices: 1, level: Level.v090).state
         func apply(_ body: Command.Body, by name: String) throws {
             let author = CommandAuthor(user: .init(number: 1, name: name), request: "asked")
             _ = try state.apply(Command(body, atSeconds: state.clockSeconds, author: author))
@@ -83,8 +83,8 @@ import Zones
         #expect(revisions.map(\.laterRequest) == [nil, isNoted ? "asked" : nil])
     }
 
-    @Test(arguments: [UInt32(6), 7]) func aRepetitionDoesNotFollowAnEdit(level: UInt32) throws {
-        let cluster = try cluster(devices: 1, level: level)
+    @Test func aRepetitionDoesNotFollowAnEdit() throws {
+        let cluster = try cluster(devices: 1, level: Level.v090)
         var state = cluster.state
         /// Whether the command keeps `undo` from an edit just before it.
         func blocksUndo(_ body: Command.Body) throws -> Bool {
@@ -108,7 +108,7 @@ import Zones
         ]
         for body in commands {
             #expect(try blocksUndo(body), "\(body)")
-            #expect(try blocksUndo(body) == (level == 6), "\(body)")
+            #expect(try !blocksUndo(body), "\(body)")
         }
     }
 

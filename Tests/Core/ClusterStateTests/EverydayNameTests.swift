@@ -108,16 +108,6 @@ import Zones
         #expect(try test.lookUp("nas.example.com") == [])
     }
 
-    @Test func membersOfLevelTwoGetNeitherOtherNICsNorNICsWithInnerNames() throws {
-        let report = try test.report(1) { guest in
-            guest.interfaces[0].addresses[0].device = "veth0"
-            guest.interfaces.append(Self.nic("10.0.0.9/24"))
-        }
-        #expect(test.state.rules.readable(report) == report)
-        let older = try StateUnderTest(level: 2).state.rules.readable(report)
-        #expect(older.guest.interfaces.map(\.addresses) == [[]])
-    }
-
     // MARK: IPv6
 
     private mutating func published(of identifiers: String...) throws -> [String] {
@@ -159,7 +149,7 @@ import Zones
         let added = try ["web", "haos-16-3", "nas", "plex"].filter { label in
             cluster.state.isAddedByUpgrade(try StateUnderTest.name("\(label).example.com"))
         }
-        #expect(added == ["haos-16-3", "nas"])
+        #expect(added == ["web", "haos-16-3", "nas"])
         let awaits = {
             cluster.state.providers["powerdns"]?.zones["example.com."]?.awaitsAddedNames
         }

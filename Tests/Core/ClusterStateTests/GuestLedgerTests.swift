@@ -32,7 +32,7 @@ import Zones
     }
 
     @Test func aMissingAddressIsAwaitedForTheGraceTime() throws {
-        var test = try test(level: 3)
+        var test = try test(level: Level.v090)
         try test.configure { $0.graceSeconds = 600 }
         try test.apply(.reportGuests([try test.report(1, nil, "10.0.0.5")]))
         try test.apply(
@@ -125,16 +125,6 @@ import Zones
         try test.add(1..<2_500)
         try test.restart()
         #expect(pending(test).count == 2_499)
-    }
-
-    /// Members that know only level 1 get no settings of IPAM servers.
-    @Test func levelOneHasNothingPending() throws {
-        let settings = try test().settings
-        #expect(DerivationRules(level: 1).readable(settings).ipamServers.isEmpty)
-        var test = try StateUnderTest(level: 1)
-        try test.add(1..<3)
-        #expect(test.state.guestLedgers.isEmpty)
-        #expect(try ReplicatedState(snapshot: test.state.snapshot()).guestLedgers.isEmpty)
     }
 
     @Test func aGuestIsShownWithWhatCounts() throws {

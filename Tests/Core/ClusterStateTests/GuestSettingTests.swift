@@ -38,11 +38,4 @@ import Testing
         #expect(
             try test.lookUp("sonarr.example.com") == ["10.0.0.3"] && test.findings(2).count == 1)
     }
-
-    @Test func levelThreeStaysAsItWas() throws {
-        var test = try StateUnderTest(level: 3) { $0.naming.mappings[0].trustsAll = false }
-        try test.apply(
-            .reportGuests([try test.report(2, "sonarr") { $0.settings.name = "series" }]))
-        #expect(try test.lookUp("sonarr.example.com") == [])
-    }
 }

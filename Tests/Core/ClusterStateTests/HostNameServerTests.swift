@@ -6,8 +6,8 @@ import Zones
 
 /// The name servers of zones that a provider has too.
 @Suite struct HostNameServerTests {
-    private func state(level: UInt32) throws -> ReplicatedState {
-        var cluster = try ClusterUnderTest(level: level)
+    private func state() throws -> ReplicatedState {
+        var cluster = try ClusterUnderTest()
         cluster.settings.providers["powerdns"] = ProviderSettings()
         try cluster.apply(
             .configure(cluster.settings, ConfigureTerms(isApproved: true)), by: 1)
@@ -24,7 +24,7 @@ import Zones
     }
 
     @Test func theHostsAreNamedWithTheirAddressesAndProvidersHearNothingOfThem() throws {
-        let state = try state(level: 2)
+        let state = try state()
         #expect(try data(state, "example.com", .ns) == ["pve9.example.com."])
         #expect(try data(state, "pve9.example.com", .a) == ["10.0.0.9"])
         let key = RecordSetKey(owner: try #require(DomainName("pve9.example.com")), type: .a)
@@ -36,7 +36,7 @@ import Zones
 
     /// An exported zone has these records too; kept as static ones, they would outlast the hosts.
     @Test func whatTheHostsHaveIsNobodyElsesToGive() throws {
-        let zones = try state(level: 2).zones
+        let zones = try state().zones
         let names = try ["example.com", "pve9.example.com", "ns1.example.org"].map {
             try #require(DomainName($0))
         }
@@ -51,11 +51,5 @@ import Zones
         #expect(remainder(names[1], .a, [[10, 0, 0, 9]]) == nil)
         let addresses: [[UInt8]] = [[10, 0, 0, 8], [10, 0, 0, 9]]
         #expect(remainder(names[1], .a, addresses) == addresses)
-    }
-
-    @Test func atLevelOneTheZonesAreWhatTheyWere() throws {
-        let state = try state(level: 1)
-        #expect(try data(state, "example.com", .ns) == ["ns.example.com."])
-        #expect(try data(state, "pve9.example.com", .a).isEmpty)
     }
 }

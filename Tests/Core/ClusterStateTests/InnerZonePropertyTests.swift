@@ -86,7 +86,7 @@ import Zones
     /// snapshot, then and later.
     @Test(arguments: seeds(1...20))
     func theLevelRisesAtAnyPoint(seed: UInt64) throws {
-        var state = ReplicatedState()
+        var state = ReplicatedState(level: 1)
         let member = ClusterUnderTest.member(1, "pve1", level: 1)
         let rise = Int(seed) * 2
         for (index, command) in RandomCommands.list(seed: seed, count: 60).enumerated() {
@@ -96,15 +96,11 @@ import Zones
                 continue
             }
             if index == rise {
-                let report = MemberReport(
-                    node: member.node, version: "2", level: 2, addresses: [])
-                _ = try state.apply(
-                    Command(.reportMember(report), atSeconds: command.timeSeconds))
-                _ = try state.apply(Command(.raiseLevel(2), atSeconds: command.timeSeconds))
+                _ = state.lifts(by: .raiseLevel(2))
             }
             _ = try state.follow(command)
             #expect(state.level == (index < rise ? 1 : 2))
-            let scratch = try ReplicatedState(snapshot: state.snapshot())
+            let scratch = try ReplicatedState(anySnapshot: state.snapshot())
             #expect(scratch.zones.zones == state.zones.zones)
             #expect(scratch.digest == state.digest)
         }

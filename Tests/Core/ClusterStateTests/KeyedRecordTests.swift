@@ -8,7 +8,7 @@ import Zones
 @Suite struct KeyedRecordTests {
     private var lab: StateUnderTest
 
-    init() throws { try self.init(level: 5) }
+    init() throws { try self.init(level: Level.v090) }
 
     private init(level: UInt32) throws {
         lab = try StateUnderTest(level: level) { $0.providers = ["dns": ProviderSettings()] }
@@ -141,15 +141,12 @@ import Zones
         try send(step(.deleteSet, name, .txt), step(.add, name, .txt, [1, 66]), by: "other")
     }
 
-    @Test mutating func challengesStandSideBySideFromLevelFive() throws {
+    @Test mutating func challengesStandSideBySide() throws {
         let name = "_acme-challenge.example.com"
         try writeTexts(at: name)
         #expect(try texts(at: name) == "ABO")
         try send(step(.deleteRecord, name, .txt, [1, 66]), step(.deleteName, name))
         #expect(try texts(at: name) == "BO")
-        self = try Self(level: 4)
-        try writeTexts(at: name)
-        #expect(try texts(at: name) == "O")
     }
 
     @Test mutating func otherTextsAreSharedByACMEClientsAlone() throws {

@@ -13,24 +13,24 @@ import Zones
     }
 
     @Test func theLevelRisesOnlyWhenEverybodyCanFollow() throws {
-        var cluster = try ClusterUnderTest(level: 1)
-        #expect(cluster.state.level == 1)
-        try cluster.apply(report(1, 2), by: 1)
-        try cluster.apply(report(2, 2), by: 2)
-        let early = try cluster.apply(.raiseLevel(2), by: 1, term: 1)
+        var cluster = try ClusterUnderTest(level: 8)
+        #expect(cluster.state.level == 8)
+        try cluster.apply(report(1, 9), by: 1)
+        try cluster.apply(report(2, 9), by: 2)
+        let early = try cluster.apply(.raiseLevel(9), by: 1, term: 1)
         #expect(early.refusal == .levelUnsupported(.member("pve3")))
-        #expect(cluster.state.level == 1 && cluster.state.zones.rules.level == 1)
-        try cluster.apply(report(3, 2), by: 3)
-        #expect(try cluster.apply(.raiseLevel(2), by: 1, term: 1) == .done)
-        #expect(cluster.state.level == 2 && cluster.state.zones.rules.level == 2)
+        #expect(cluster.state.level == 8 && cluster.state.zones.rules.level == 8)
+        try cluster.apply(report(3, 9), by: 3)
+        #expect(try cluster.apply(.raiseLevel(9), by: 1, term: 1) == .done)
+        #expect(cluster.state.level == 9 && cluster.state.zones.rules.level == 9)
         try cluster.restart()
-        #expect(cluster.state.level == 2 && cluster.state.zones.rules.level == 2)
-        let again = try cluster.apply(.raiseLevel(2), by: 1, term: 1)
-        #expect(again.refusal == .levelNotHigher(current: 2))
+        #expect(cluster.state.level == 9 && cluster.state.zones.rules.level == 9)
+        let again = try cluster.apply(.raiseLevel(9), by: 1, term: 1)
+        #expect(again.refusal == .levelNotHigher(current: 9))
     }
 
-    @Test func fromLevelFiveOnOnlyMembersAreNameServers() throws {
-        var cluster = try ClusterUnderTest(["pve1", "pve2"], level: 4)
+    @Test func onlyMembersAreNameServers() throws {
+        var cluster = try ClusterUnderTest(["pve1", "pve2"])
         let apex = try StateUnderTest.name("example.com")
         func servers(among names: [String]) throws -> Int? {
             try cluster.apply(.reportHosts(names.map { Host(name: $0, addresses: []) }), by: 1)
@@ -38,13 +38,9 @@ import Zones
             return cluster.state.zones.zones[apex]?.allSets.first { $0.key.type == .ns }?.data.count
         }
         let hosts = ["pve1", "pve2", "pve3"]
-        #expect(try servers(among: hosts) == 3)
-        for number in 1...2 { try cluster.apply(report(number, 5), by: number) }
-        try cluster.apply(.raiseLevel(5), by: 1, term: 1)
-        #expect(cluster.state.isChange(cluster.state.hosts))
         #expect(try servers(among: hosts) == 2)
         var leaving = MemberReport(
-            node: ClusterUnderTest.node(2), version: "2", level: 5, addresses: [])
+            node: ClusterUnderTest.node(2), version: "2", level: 9, addresses: [])
         leaving.isUninstalled = true
         try cluster.apply(.reportMember(leaving), by: 2)
         try cluster.restart()
@@ -53,19 +49,19 @@ import Zones
     }
 
     @Test func aProgramThatCannotFollowStops() throws {
-        var cluster = try ClusterUnderTest(level: 1, knownLevels: 1...1)
-        for number in 1...3 { try cluster.apply(report(number, 2), by: number) }
+        var cluster = try ClusterUnderTest(level: 8, knownLevels: 8...8)
+        for number in 1...3 { try cluster.apply(report(number, 9), by: number) }
         let digest = cluster.state.digest
-        #expect(throws: ClusterStateError.levelTooHigh(2, supported: 1)) {
-            try cluster.apply(.raiseLevel(2), by: 1, term: 1)
+        #expect(throws: ClusterStateError.levelTooHigh(9, supported: 8)) {
+            try cluster.apply(.raiseLevel(9), by: 1, term: 1)
         }
         #expect(cluster.state.digest == digest)
-        let snapshot = try ClusterUnderTest(level: 2).state.snapshot()
-        #expect(throws: ClusterStateError.levelTooHigh(2, supported: 1)) {
-            try ReplicatedState(snapshot: snapshot, knownLevels: 1...1)
+        let snapshot = try ClusterUnderTest(level: 9).state.snapshot()
+        #expect(throws: ClusterStateError.levelTooHigh(9, supported: 8)) {
+            try ReplicatedState(snapshot: snapshot, knownLevels: 8...8)
         }
-        #expect(throws: ClusterStateError.levelTooHigh(2, supported: 1)) {
-            try ClusterUnderTest(level: 2, knownLevels: 1...1)
+        #expect(throws: ClusterStateError.levelTooHigh(9, supported: 8)) {
+            try ClusterUnderTest(level: 9, knownLevels: 8...8)
         }
     }
 }

@@ -45,11 +45,9 @@ import Testing
     }
 
     @Test func theySurviveLogAndSnapshot() throws {
-        var lab = try StateUnderTest(level: 5)
+        var lab = try StateUnderTest()
         let report = try report(in: lab)
         let links = try links()
-        #expect(
-            lab.state.rules.readable(report) == report && lab.state.rules.readable(links) == links)
         for body in [Command.Body.reportGuests([report]), .reportLinks(links)] {
             let command = Command(body, atSeconds: 1)
             #expect(try Command(decoding: command.encoded(), cluster: lab.state.cluster) == command)
@@ -64,10 +62,9 @@ import Testing
         #expect(!lab.state.isChange(report) && !lab.state.isChange(links))
     }
 
-    @Test func levelSixAddsMovesAndValidTimes() throws {
-        let earlier = try StateUnderTest(level: 5)
+    @Test func movesAndValidTimesSurviveToo() throws {
         var lab = try StateUnderTest()
-        var report = try report(in: earlier)
+        var report = try report(in: lab)
         var links = try links()
         var nic = report.guest.interfaces[0]
         nic.usesDHCP = true
@@ -84,19 +81,10 @@ import Testing
             prefixes[1].validSeconds = 7_200
             return prefixes
         }
-        #expect(try earlier.state.rules.readable(report) == self.report(in: earlier))
-        #expect(try earlier.state.rules.readable(links) == self.links())
-        try lab.apply(.reportGuests([lab.state.rules.readable(report)]))
-        try lab.apply(.reportLinks(lab.state.rules.readable(links)))
+        try lab.apply(.reportGuests([report]))
+        try lab.apply(.reportLinks(links))
         try lab.restart()
         #expect(lab.state.guest(numbered: 100)?.guest.interfaces == [nic])
         #expect(lab.state.links["pve1"] == links)
-    }
-
-    @Test(arguments: UInt32(1)...4)
-    func earlierLevelsLeaveThemOut(level: UInt32) throws {
-        let lab = try StateUnderTest(level: level)
-        #expect(try lab.state.rules.readable(report(in: lab)) == lab.report(100))
-        #expect(try lab.state.rules.readable(links()) == plainLinks)
     }
 }

@@ -109,11 +109,4 @@ import Zones
         try test.apply(.configure(ClusterSettings()))
         #expect(test.state.pendingSettings?.count == 20)
     }
-
-    @Test func levelFourWaitsAndHolds() throws {
-        var test = try moved(level: 4)
-        try add("new", "192.168.178.0/24", to: &test)
-        try approve(&test)
-        #expect(test.state.zones.held.map(\.sets.count) == [7, 7])
-    }
 }

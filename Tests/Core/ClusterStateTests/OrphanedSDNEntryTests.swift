@@ -25,7 +25,7 @@ import Testing
         var lab = try StateUnderTest(level: level)
         try lab.add(100..<101)
         let changes = lab.state.sdn.changes(
-            by: try report(lacksDHCP: lacksDHCP), routingDomains: [:], rules: lab.state.rules)
+            by: try report(lacksDHCP: lacksDHCP), routingDomains: [:])
         for change in changes { try lab.apply(.changeSDN(change)) }
         try lab.restart()
         return lab
@@ -51,15 +51,5 @@ import Testing
         let next = try lab.report(100) { $0.interfaces[0].mac = MACAddress(bits: 8) }
         try lab.apply(.reportGuests([next]))
         #expect(lab.state.addressTable.conflicts.isEmpty)
-    }
-
-    @Test func theLackOfDHCPIsStoredOnceTheLevelRises() throws {
-        let sdn = try lab(level: 4).state.sdn
-        let report = try report(lacksDHCP: true)
-        #expect(sdn.layout.vnets["vnet1"]?.lacksDHCP == false)
-        let changes = [4, 5].map {
-            sdn.changes(by: report, routingDomains: [:], rules: DerivationRules(level: $0))
-        }
-        #expect(changes == [[], [SDNChange(layout: report.layout)]])
     }
 }

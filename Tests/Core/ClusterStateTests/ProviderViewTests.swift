@@ -60,13 +60,13 @@ import Zones
     }
 
     /// Ours is 0.0.10.in-addr.arpa or larger; the server's may be another one that holds the names.
-    @Test(arguments: [UInt32(7), 8], ["in-addr.arpa", "0.0.10.in-addr.arpa"])
-    func aListedReverseZoneStandsForTheServers(level: UInt32, listed: String) throws {
+    @Test(arguments: ["in-addr.arpa", "0.0.10.in-addr.arpa"])
+    func aListedReverseZoneStandsForTheServers(listed: String) throws {
         let view = ProviderView(zones: [try StateUnderTest.name(listed)])
-        let test = try StateUnderTest(level: level) {
+        let test = try StateUnderTest {
             $0.providers = [Self.home: ProviderSettings(view: view)]
         }
-        #expect(test.state.concernsOurZones("10.in-addr.arpa.", at: Self.home) == (level == 8))
+        #expect(test.state.concernsOurZones("10.in-addr.arpa.", at: Self.home))
         #expect(!test.state.concernsOurZones("example.com.", at: Self.home))
     }
 
@@ -241,13 +241,6 @@ import Zones
         #expect(test.state.marks(for: Self.outside).isEmpty)
         try test.apply(.forgetProvider(Self.outside))
         #expect(test.state.abandonedProviders.isEmpty)
-    }
-
-    /// A member that cannot read the view would publish everything.
-    @Test func membersOfLevelOneHaveNoSuchProvider() throws {
-        let test = try test(try Self.view())
-        let readable = DerivationRules(level: 1).readable(test.settings)
-        #expect(Array(readable.providers.keys) == [Self.home])
     }
 
     /// Every change of a view is owed, also if our own zones do not change.

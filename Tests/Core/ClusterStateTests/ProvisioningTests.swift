@@ -276,10 +276,4 @@ import Zones
         let own = try #require(MACAddress(bits: 0xBC24_1100_0007))
         #expect(try reserve(.mac(own), "10.0.5.1") == nil)
     }
-
-    @Test mutating func levelOneKnowsNothingOfIt() throws {
-        lab = try StateUnderTest(level: 1)
-        #expect(try make("h1.example.com", "10.0.5.1") == .levelUnsupported)
-        #expect(try reserve(try mac(1), "10.0.5.1") == .levelUnsupported)
-    }
 }

@@ -144,18 +144,6 @@ import Zones
         }
     }
 
-    /// One of two addresses is missing, and none is new: at level 2 that is no sighting.
-    @Test func oneOfTwoAddressesIsMissing() throws {
-        var test = try StateUnderTest(level: 2) { settings in
-            settings.naming.mappings[0].networks += [CIDR("2001:db8::/32")].compactMap(\.self)
-        }
-        let both = ["2001:db8:1::", "2001:db8:2::"]
-        try test.apply(.reportGuests(try (0..<20).map { try report($0, both, test) }))
-        try test.apply(.reportGuests(try (0..<20).map { try report($0, [both[0]], test) }))
-        #expect(try data("web3.example.com", test) == both.map { $0 + "4" })
-        #expect(test.state.zones.held.map(\.sets.count) == [20])
-    }
-
     private func report(
         _ vmid: Int, _ prefixes: [String], _ test: StateUnderTest
     ) throws -> GuestReport {
@@ -172,29 +160,12 @@ import Zones
     }
 
     @Test func theOnlyGuestAndTheOnlyPointerOfAZoneMove() throws {
-        var test = try StateUnderTest(level: 2) { settings in
+        var test = try StateUnderTest { settings in
             settings.reverseNetworks = ["10.0.0.0/24", "10.0.1.0/24"].compactMap { CIDR($0) }
         }
         try test.add(0..<1)
         try test.apply(.reportGuests(try moved(0..<1, test)))
         try expectMoved(0..<1, test)
-        // At level 2 the brake does hold the records of a guest that is destroyed.
-        try test.destroy(0..<1)
-        #expect(try test.lookUp("web0.example.com") == ["10.0.1.1"])
-        #expect(test.state.zones.held.count == 2)
-    }
-
-    @Test func destroyedGuestsThatComeBackElsewhere() throws {
-        var test = try StateUnderTest(level: 2)
-        try test.add(0..<20)
-        try test.destroy(0..<15)
-        #expect(test.state.zones.held.map(\.sets.count) == [15, 15])
-        try test.restart()
-        try test.apply(.reportGuests(try moved(0..<12, test)))
-        #expect(try test.lookUp("web3.example.com") == ["10.0.1.4"])
-        #expect(try test.lookUp(reverse("10.0.0", 3), .ptr).isEmpty)
-        // The brake lets three guests go.
-        #expect(test.state.zones.held.isEmpty && test.addressSets == 17)
     }
 
     @Test func aNewGuestHasAnAddressOfOneThatIsHeld() throws {
@@ -206,29 +177,6 @@ import Zones
         #expect(try test.lookUp("5.0.0.10.in-addr.arpa", .ptr) == ["heir.example.com."])
         #expect(try test.lookUp("web4.example.com") == ["10.0.0.5"])
         #expect(test.state.zones.held.map(\.sets.count) == [14, 15])
-    }
-
-    /// At level 2, lest an incomplete list of guests give the names of the rest to their clones.
-    @Test func clonesDoNotInheritTheNamesOfGuestsThatVanish() throws {
-        var test = try StateUnderTest(level: 2)
-        try test.add(0..<20)
-        let clones = try (0..<20).map { try test.report(100 + $0, "web\($0)", "10.0.2.\($0 + 1)") }
-        try test.apply(.reportGuests(clones))
-        try test.destroy(0..<20)
-        #expect(try test.lookUp("web3.example.com") == ["10.0.0.4"])
-        // Nor when the clones are restarted.
-        for state in [Guest.RunState.stopped, .running] {
-            try test.restart()
-            try test.apply(
-                .reportGuests(
-                    clones.map { clone in
-                        var clone = clone
-                        clone.guest.runState = state
-                        return clone
-                    }))
-            #expect(try test.lookUp("web3.example.com") == ["10.0.0.4"])
-        }
-        #expect(test.state.zones.held.map(\.sets.count) == [20, 20])
     }
 }
 
@@ -306,54 +254,5 @@ import Zones
         #expect(try test.lookUp("web3.example.com") == ["10.9.0.99"])
         #expect(try test.lookUp("web4.example.com") == ["10.0.0.5"])
         #expect(test.state.zones.held.map(\.sets.count) == [19, 19])
-    }
-}
-
-/// The level rises while the brake holds something.
-@Suite struct HeldAtTheRiseTests {
-    private func rise(_ test: inout StateUnderTest) throws {
-        try test.restart()
-        try test.apply(.raiseLevel(2))
-    }
-
-    @Test func guestsThatMovedAreLetThrough() throws {
-        var test = try StateUnderTest(level: 1) { $0.providers = ["powerdns": ProviderSettings()] }
-        try test.add(0..<20)
-        try test.apply(
-            .reportGuests(try (0..<8).map { try test.report($0, nil, "10.0.1.\($0 + 1)") }))
-        #expect(test.state.zones.held.map(\.sets.count) == [8, 8])
-        let ledger = try #require(test.state.providers["powerdns"])
-        #expect(ledger.sightings.isEmpty)
-        try rise(&test)
-        for vmid in 0..<8 {
-            #expect(try test.lookUp("web\(vmid).example.com") == ["10.0.1.\(vmid + 1)"])
-            #expect(try test.lookUp("\(vmid + 1).0.0.10.in-addr.arpa", .ptr).isEmpty)
-        }
-        #expect(test.state.zones.brakes.isEmpty)
-        #expect(test.state.providers["powerdns"]?.sightings.count == 16)
-    }
-
-    @Test func whatSettingsDidIsHeldAsBefore() throws {
-        var test = try StateUnderTest(level: 1)
-        try test.add(0..<20)
-        let translation = SelectionRules.Translation(
-            seen: try #require(CIDR("10.0.0.0/24")), published: try #require(CIDR("10.9.0.0/24")))
-        try test.configure { $0.naming.selection.translations = [translation].compactMap(\.self) }
-        let held = test.state.zones.held.flatMap(\.sets).map(\.key)
-        #expect(held.count == 40)
-        try rise(&test)
-        try test.add(0..<20)
-        #expect(test.state.zones.held.flatMap(\.sets).map(\.key) == held)
-    }
-
-    @Test func equalContentKeepsItsSerial() throws {
-        var test = try StateUnderTest(level: 1)
-        try test.add(0..<20)
-        try test.destroy(0..<15)
-        let serials = test.state.zones.serials
-        let held = test.state.zones.held.map(\.sets.count)
-        try rise(&test)
-        #expect(test.state.zones.serials == serials && test.changes.isEmpty)
-        #expect(test.state.zones.held.map(\.sets.count) == held)
     }
 }

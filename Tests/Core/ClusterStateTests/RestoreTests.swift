@@ -243,7 +243,7 @@ import Zones
         }
     }
 
-    @Test(arguments: [2, 3] as [UInt32])
+    @Test(arguments: DerivationRules.knownLevels)
     func whoHadANameFirstKeepsItAndAStoppedGuestItsAddress(level: UInt32) throws {
         var lost = try StateUnderTest(level: level)
         try lost.add(1..<9)

@@ -136,19 +136,6 @@ import Zones
         #expect(cluster.state.settings == settings)
     }
 
-    /// Members of level 1 stop at settings that they do not know.
-    @Test func whatOldMembersCannotReadWaits() throws {
-        var settings = cluster.settings
-        let old = DerivationRules(level: 1)
-        #expect(old.readable(settings) == settings)
-        settings.naming.filter = GuestFilter(onlyTags: ["dns"])
-        settings.naming.mappings[0].filter = GuestFilter(skippedPools: ["test"])
-        settings.reverseNetworks.append(try #require(CIDR("fd00::/8")))
-        #expect(old.readable(settings) == cluster.settings)
-        #expect(DerivationRules.latest.readable(settings) == settings)
-        #expect(try old.readable(settings).resolvedZones(by: old).reverse.count == 1)
-    }
-
     @Test mutating func aRemovedZoneWaits() throws {
         var settings = cluster.settings
         settings.naming.zones = []

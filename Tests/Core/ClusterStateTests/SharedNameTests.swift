@@ -148,24 +148,4 @@ import Zones
         try put(try set("web1.example.com", .a, [192, 0, 2, 1]))
         #expect(try test.lookUp("web1.example.com") == ["192.0.2.1"])
     }
-
-    /// At level 1 a static TXT record displaces a guest's address; from level 2 on both stand.
-    @Test func withTheLevelGuestsGetTheirAddressesBack() throws {
-        var cluster = try ClusterUnderTest(level: 1)
-        let text = try set("web7.example.com", Self.text, [1, 0x61])
-        try cluster.apply(.editRecords(RecordEdit([.init(text.key, text)])), by: 1)
-        let guest = try ClusterUnderTest.report(7, on: "pve1", "10.0.0.7")
-        try cluster.apply(.reportGuests([guest]), by: 1)
-        let key = try StateUnderTest.key("web7.example.com")
-        #expect(cluster.state.zones.set(key) == nil)
-        for number in 1...3 {
-            let report = MemberReport(
-                node: ClusterUnderTest.node(number), version: "2", level: 2, addresses: [])
-            try cluster.apply(.reportMember(report), by: number)
-        }
-        #expect(try cluster.apply(.raiseLevel(2), by: 1, term: 1) == .done)
-        #expect(cluster.state.zones.set(key)?.data == [[10, 0, 0, 7]])
-        #expect(cluster.state.zones.set(text.key) == text)
-        try cluster.restart()
-    }
 }

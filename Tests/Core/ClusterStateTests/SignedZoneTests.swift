@@ -68,6 +68,20 @@ import Zones
         return step.changes
     }
 
+    /// The zone that was signed had another serial, and lacked a name that is derived today.
+    @Test mutating func aZoneIsServedSignedAfterTheReplayOfAnOldLog() throws {
+        cluster = try ClusterUnderTest(level: 2)
+        try cluster.apply(.signZone(order), by: 1)
+        let first = try publication()
+        try cluster.apply(.reportGuests([try report(101)]), by: 1)
+        _ = try publish(first)
+        try cluster.apply(.reportGuests([try report(102)]), by: 1)
+        #expect(cluster.state.zones.isServedSigned(apex))
+        #expect(cluster.state.zones.serials[apex] == first.serial)
+        _ = try publish(try publication())
+        #expect(cluster.state.zones.signed[apex]?.open == [])
+    }
+
     private mutating func changes(of body: Command.Body) throws -> [ZoneChange] {
         let proposal = cluster.propose([body], by: 1)
         return try #require(try cluster.apply(proposal).steps.first).changes
@@ -301,7 +315,7 @@ import Zones
         return imported
     }
 
-    @Test(arguments: [Level.v070, Level.v080])
+    @Test(arguments: [Level.v080, Level.v090])
     mutating func aRestartAfterAnImportedSerialChangesNothing(level: UInt32) throws {
         let imported = try importSerial(atLevel: level)
         var restarted = cluster
@@ -314,23 +328,6 @@ import Zones
         #expect(try cluster.apply(proposal).outcomes == [.done])
         #expect(try restarted.apply(proposal).outcomes == [.done])
         #expect(restarted.state.zones.journals == cluster.state.zones.journals)
-        #expect(restarted.state.digest == cluster.state.digest)
-    }
-
-    /// A leader of version 0.7.0 goes on from the serial that is served.
-    @Test mutating func atLevelSevenASerialBelowTheImportedOneIsAcceptedAlike() throws {
-        let imported = try importSerial(atLevel: Level.v070)
-        var restarted = cluster
-        try restarted.restart()
-        let zone = try #require(cluster.state.zones.zones[apex])
-        let serial = zone.serial.next(atSeconds: cluster.time)
-        #expect(imported.isLater(than: serial))
-        let next = ZonePublication(
-            apex: apex, round: try publication().round, serial: serial,
-            changed: [zone.soa(at: serial).signed(with: [[1]])], removed: [], isComplete: true)
-        let proposal = cluster.propose([.publishZone(next)], by: 1, term: 1)
-        #expect(try cluster.apply(proposal).outcomes == [.done])
-        #expect(try restarted.apply(proposal).outcomes == [.done])
         #expect(restarted.state.digest == cluster.state.digest)
     }
 

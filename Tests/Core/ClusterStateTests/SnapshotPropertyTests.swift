@@ -41,9 +41,8 @@ import Zones
     }
 
     /// The second import makes the time a later serial, though it is earlier than the first.
-    @Test(arguments: [Level.v070, Level.v080])
-    func importsMayTakeASerialRoundTheCircle(level: UInt32) throws {
-        var cluster = try ClusterUnderTest(level: level)
+    @Test func importsMayTakeASerialRoundTheCircle() throws {
+        var cluster = try ClusterUnderTest()
         let reports = try (101...110).map {
             try ClusterUnderTest.report($0, on: "pve1", "10.0.0.\($0)")
         }
@@ -62,7 +61,6 @@ import Zones
 private struct Comparison {
     let seed: UInt64
     var reported: Set<String> = []
-    var hasMetKnownIssue = false
 
     private static let states = StoredValues(
         ignored: [
@@ -78,11 +76,6 @@ private struct Comparison {
             "zones.index.claimants", "zones.index.places", "entries.addressesByName",
             "devices.addressesByMAC", "behindGuests.addressesByMAC",
         ])
-
-    /// Where `hasUnstoredSerial` shows.
-    private static let serialPaths = [
-        "zones.zones.serial.number", "zones.signed.open", "toBeSigned",
-    ]
 
     /// The state after an entry. After a difference it is that of the whole log, so that later
     /// reports have causes of their own.
@@ -104,16 +97,7 @@ private struct Comparison {
             let answers = StoredValues().differences(StateAnswers(step.state), StateAnswers(state))
             found.merge(answers) { $1 }
         }
-        let known = found.filter {
-            step.state.hasUnstoredSerial && Self.serialPaths.contains($0.key)
-        }
-        report(found.filter { known[$0.key] == nil }, after: step)
-        if !known.isEmpty, !hasMetKnownIssue {
-            hasMetKnownIssue = true
-            withKnownIssue("below level 8, a snapshot has one of a signed zone's two serials") {
-                #expect(known.keys.sorted() == [])
-            }
-        }
+        report(found, after: step)
         return found.isEmpty
     }
 
@@ -124,17 +108,5 @@ private struct Comparison {
         let place = "seed \(seed), level \(step.state.level), index \(step.state.index)"
         let title = "\(place), after \(step.kind): the whole log against a snapshot"
         Issue.record(Comment(rawValue: ([title] + new).joined(separator: "\n")))
-    }
-}
-
-extension ReplicatedState {
-    /// Whether a signed zone has an imported serial that its journal lacks. Below level 8 that
-    /// lasts from a rebuild of the zones until the next publication, and a snapshot cannot tell it
-    /// from the time before the rebuild.
-    fileprivate var hasUnstoredSerial: Bool {
-        !rules.raisesSignedSerials
-            && zones.zones.contains { apex, zone in
-                zones.isServedSigned(apex) && zone.serial != zones.journals[apex]?.serial
-            }
     }
 }

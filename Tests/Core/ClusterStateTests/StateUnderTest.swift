@@ -19,7 +19,7 @@ struct StateUnderTest {
         level: UInt32 = DerivationRules.latest.level,
         change: (inout ClusterSettings) -> Void = { _ in }
     ) throws {
-        state = ReplicatedState(knownLevels: 1...level)
+        state = ReplicatedState(level: level)
         let zone = try Self.name("example.com")
         settings.naming.zones = [zone]
         var mapping = NamingPolicy.Mapping(
@@ -41,7 +41,7 @@ struct StateUnderTest {
 
     mutating func apply(_ body: Command.Body, after seconds: UInt64 = 1) throws {
         time += seconds
-        changes = try state.apply(Command(body, atSeconds: time))
+        changes = state.lifts(by: body) ? [] : try state.apply(Command(body, atSeconds: time))
     }
 
     mutating func configure(_ change: (inout ClusterSettings) -> Void) throws {
@@ -52,7 +52,7 @@ struct StateUnderTest {
     /// Replaces the state by one from its snapshot.
     mutating func restart() throws {
         let snapshot = state.snapshot()
-        state = try ReplicatedState(snapshot: snapshot)
+        state = try ReplicatedState(anySnapshot: snapshot)
         #expect(state.snapshot() == snapshot)
     }
 

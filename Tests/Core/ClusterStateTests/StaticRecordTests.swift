@@ -53,21 +53,6 @@ import Zones
 
     // MARK: Names
 
-    @Test mutating func atLevel1AStaticNameIsNobodyElses() throws {
-        test = try StateUnderTest(level: 1)
-        try put(try set("web1.example.com", .txt, [[1, 0x61]]))
-        try test.add(1..<3)
-        #expect(try test.lookUp("web1.example.com").isEmpty)
-        #expect(try test.lookUp("web2.example.com") == ["10.0.0.3"])
-        #expect(try test.lookUp("2.0.0.10.in-addr.arpa", .ptr).isEmpty)
-        let id = try #require(test.state.guests.keys.min())
-        let reasons = test.state.publicationStatus(of: id)?.findings.map(\.reason)
-        #expect(reasons == [.staticName(try StateUnderTest.name("web1.example.com"))])
-        try remove("web1.example.com", .txt)
-        #expect(try test.lookUp("web1.example.com") == ["10.0.0.2"])
-        #expect(try test.lookUp("2.0.0.10.in-addr.arpa", .ptr) == ["web1.example.com."])
-    }
-
     @Test mutating func aGuestsNameIsTakenOnlyIfAsked() throws {
         try test.add(1..<3)
         let alias = try set("web1.example.com", .cname, [wire("web2.example.com")])

@@ -36,11 +36,10 @@ import Testing
         return GuestReport(guest: guest, addresses: .observed)
     }
 
-    private static func state(_ reports: [GuestReport], level: UInt32 = 2) throws -> ReplicatedState
-    {
-        var state = ReplicatedState(knownLevels: 1...level)
+    private static func state(_ reports: [GuestReport]) throws -> ReplicatedState {
+        var state = ReplicatedState()
         _ = try state.apply(Command(.found(cluster), atSeconds: 1))
-        _ = try state.apply(Command(.reportGuests(reports.map(state.rules.readable)), atSeconds: 2))
+        _ = try state.apply(Command(.reportGuests(reports), atSeconds: 2))
         return state
     }
 
@@ -56,24 +55,14 @@ import Testing
         #expect(restored.guests.values.first?.guest.interfaces[0].attachment?.trunks == [10...20])
     }
 
-    @Test func theFirstLevelKeepsNone() throws {
-        let report = Self.guest(100, tag: 5, live: 5)
-        let state = try Self.state([report], level: 1)
-        #expect(!state.isChange(Self.links))
-        #expect(state.guests.values.first?.guest.interfaces[0].attachment == nil)
-        #expect(!state.isChange(state.rules.readable(report)))
-    }
-
-    /// Level 1 has no addresses from neighbour tables.
-    @Test(arguments: [1, 2])
-    func anAddressFromANeighbourTableIsKept(level: UInt32) throws {
+    @Test func anAddressFromANeighbourTableIsKept() throws {
         var report = Self.guest(100, address: "10.0.0.5/24")
         report.guest.interfaces[0].addresses[0].origin = .neighbour
         report.addresses = .unknown(reason: "no guest agent")
-        let state = try Self.state([report], level: level)
+        let state = try Self.state([report])
         let restored = try ReplicatedState(snapshot: state.snapshot())
         let origins = restored.guests.values.first?.guest.interfaces[0].addresses.map(\.origin)
-        #expect(origins == (level == 1 ? [] : [.neighbour]))
+        #expect(origins == [.neighbour])
     }
 
     @Test func hostsThatLeftHaveNoLinks() throws {

@@ -45,10 +45,8 @@ import Zones
     }
 
     @Test func anUpgradeAllowsTheZonesThatSecondariesHaveCopied() throws {
-        var state = try newCluster(ClusterID(high: 1, low: 1), level: Level.v070)
-        let upgraded = MemberReport(
-            node: NodeID(high: 1, low: 1), version: "2", level: Level.v080, addresses: [])
-        try apply(.reportMember(upgraded), .raiseLevel(Level.v080), to: &state)
+        var state = try newCluster(ClusterID(high: 1, low: 1), level: 7)
+        _ = state.lifts(by: .raiseLevel(Level.v080))
         #expect(state.transferVerdicts.byZone == [apex: .allowed, other: .allowed])
     }
 

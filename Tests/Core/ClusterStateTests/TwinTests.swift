@@ -134,9 +134,8 @@ import Zones
 
     // MARK: Levels
 
-    /// At level 1 neither twin is published; all members change that together.
-    @Test func twinsAreDistinguishedFromLevelTwoOn() throws {
-        var cluster = try ClusterUnderTest(level: 1)
+    @Test func theRunningOneOfTwinsIsPublished() throws {
+        var cluster = try ClusterUnderTest()
         var old = try ClusterUnderTest.report(220, on: "pve1", "10.0.0.53")
         old.guest.runState = .stopped
         var new = try ClusterUnderTest.report(221, on: "pve1", "10.0.0.53")
@@ -144,32 +143,8 @@ import Zones
         new.guest.name = "pihole"
         try cluster.apply(.reportGuests([old, new]), by: 1)
         let key = try StateUnderTest.key("pihole.example.com")
-        #expect(cluster.state.zones.set(key) == nil)
-        for number in 1...3 {
-            let report = MemberReport(
-                node: ClusterUnderTest.node(number), version: "2", level: 2, addresses: [])
-            try cluster.apply(.reportMember(report), by: number)
-        }
-        #expect(try cluster.apply(.raiseLevel(2), by: 1, term: 1) == .done)
         #expect(cluster.state.zones.set(key)?.data == [[10, 0, 0, 53]])
         try cluster.restart()
         #expect(cluster.state.zones.set(key)?.data == [[10, 0, 0, 53]])
-    }
-
-    @Test func aHigherLevelThatChangesNothingKeepsEverySerial() throws {
-        var cluster = try ClusterUnderTest(level: 1)
-        let reports = try (101...120).map {
-            try ClusterUnderTest.report($0, on: "pve1", "10.0.0.\($0)")
-        }
-        try cluster.apply(.reportGuests(reports), by: 1)
-        let serials = cluster.state.zones.serials
-        cluster.time += 100
-        for number in 1...3 {
-            let report = MemberReport(
-                node: ClusterUnderTest.node(number), version: "2", level: 2, addresses: [])
-            try cluster.apply(.reportMember(report), by: number)
-        }
-        #expect(try cluster.apply(.raiseLevel(2), by: 1, term: 1) == .done)
-        #expect(cluster.state.level == 2 && cluster.state.zones.serials == serials)
     }
 }

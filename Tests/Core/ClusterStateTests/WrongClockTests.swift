@@ -49,12 +49,4 @@ import Testing
         try cluster.advance(by: 36_000)
         #expect(!cluster.state.hasLeapt(over: ClusterUnderTest.start - Self.year))
     }
-
-    @Test func membersOfTheFormerLevelAreNeverAsked() throws {
-        var cluster = try ClusterUnderTest(["pve1"], level: 2)
-        try cluster.advance(by: Self.year)
-        cluster.time = ClusterUnderTest.start
-        try cluster.advance(by: 0)
-        #expect(!cluster.state.isAhead(ofAgreed: cluster.time))
-    }
 }

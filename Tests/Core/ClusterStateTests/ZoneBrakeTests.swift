@@ -38,46 +38,6 @@ import Zones
         }
     }
 
-    /// From level 6 on the last five wait for the others, see `GuestBrakeTests`.
-    @Test func allOfNineStayAndSoDoesTheLastOne() throws {
-        var test = try StateUnderTest(level: 5)
-        try test.add(0..<9)
-        try test.blank(0..<9)
-        #expect(test.addressSets == 9)
-        // A guest that comes back is not held any more.
-        try test.add(0..<3)
-        #expect(test.state.zones.held.map(\.sets.count) == [6, 6])
-        try test.add(3..<4)
-        #expect(test.state.zones.held.isEmpty && test.addressSets == 4)
-        // Five removals are all that the hour allows, and later the zone would be empty.
-        try test.blank(0..<4)
-        try test.apply(.advance, after: 4_000)
-        #expect(test.addressSets == 4)
-        #expect(
-            test.state.zones.held.map(\.reason) == [
-                .wouldEmpty(entries: 4), .wouldEmpty(entries: 4),
-            ])
-        // With another guest in the zone, these four go.
-        try test.add(20..<21)
-        #expect(test.addressSets == 1 && test.state.zones.held.isEmpty)
-    }
-
-    /// Level 2 lets these changes through, see `RenumberingTests`.
-    @Test func additionsGoOnWhileChangesWaitAtLevel1() throws {
-        var test = try StateUnderTest(level: 1)
-        try test.add(0..<20)
-        try test.apply(
-            .reportGuests(try (0..<20).map { try test.report($0, nil, "10.1.0.\($0 + 1)") }))
-        #expect(try test.lookUp("web3.example.com") == ["10.0.0.4"])
-        // The names are held. New addresses get PTR records, and the old ones keep theirs.
-        #expect(try test.lookUp("4.0.1.10.in-addr.arpa", .ptr) == ["web3.example.com."])
-        #expect(try test.lookUp("4.0.0.10.in-addr.arpa", .ptr) == ["web3.example.com."])
-        #expect(test.findings(3) == [.braked(try StateUnderTest.name("web3.example.com"))])
-        try test.add(30..<31)
-        #expect(try test.lookUp("web30.example.com") == ["10.0.0.31"])
-        #expect(test.findings(30).isEmpty)
-    }
-
     @Test func theWindowRollsWithTheClockOfTheCommands() throws {
         var test = try StateUnderTest()
         try test.add(0..<10)
@@ -165,48 +125,5 @@ import Zones
             $0.reverseNetworks = []
         }
         #expect(test.state.zones.zones.isEmpty && test.state.zones.brakes.isEmpty)
-    }
-
-    @Test func anAliasThatWouldTakeTheirPlaceWaitsWithThem() throws {
-        var test = try StateUnderTest(level: 2)
-        try test.add(0..<20)
-        var reports = try (0..<20).map { try test.report($0, "moved\($0)") }
-        for number in 0..<20 {
-            reports[number].guest.settings.aliases = ["web\(number)"]
-        }
-        try test.apply(.reportGuests(reports))
-        #expect(try test.lookUp("moved4.example.com") == ["10.0.0.5"])
-        #expect(try test.lookUp("web4.example.com") == ["10.0.0.5"])
-        #expect(try test.lookUp("web4.example.com", .cname).isEmpty)
-        #expect(test.findings(4) == [.braked(try StateUnderTest.name("web4.example.com"))])
-        try test.restart()
-        #expect(try test.lookUp("web4.example.com", .cname).isEmpty)
-        // Zones that are derived anew hold the same.
-        let held = test.state.zones.held
-        try test.apply(.reportHosts([Host(name: "pve1", addresses: [])]))
-        #expect(test.state.zones.held == held)
-        #expect(try test.lookUp("web4.example.com", .cname).isEmpty)
-        try test.apply(.releaseBrake(.zones))
-        #expect(try test.lookUp("web4.example.com", .cname) == ["moved4.example.com."])
-        #expect(try test.lookUp("web4.example.com").isEmpty && test.findings(4).isEmpty)
-    }
-
-    @Test func anAddressThatGoesToANewGuestHasItsNameAtOnceAtLevel1() throws {
-        var test = try StateUnderTest(level: 1)
-        try test.add(0..<20)
-        try test.blank(0..<15)
-        try test.apply(.reportGuests([try test.report(90, "heir", "10.0.0.5")]))
-        #expect(try test.lookUp("heir.example.com") == ["10.0.0.5"])
-        // The former guest's name and PTR record stay until they may be removed.
-        #expect(try test.lookUp("web4.example.com") == ["10.0.0.5"])
-        #expect(try test.lookUp("5.0.0.10.in-addr.arpa", .ptr) == ["web4.example.com."])
-        // A former guest's name with a new address is held like other changes.
-        try test.apply(.reportGuests([try test.report(91, "web5", "10.0.9.1")]))
-        #expect(try test.lookUp("web5.example.com") == ["10.0.0.6"])
-        #expect(test.findings(91) == [.braked(try StateUnderTest.name("web5.example.com"))])
-        try test.apply(.releaseBrake(.zones))
-        #expect(try test.lookUp("web5.example.com") == ["10.0.9.1"])
-        #expect(try test.lookUp("5.0.0.10.in-addr.arpa", .ptr) == ["heir.example.com."])
-        #expect(try test.lookUp("web4.example.com").isEmpty)
     }
 }

@@ -58,13 +58,6 @@ import Zones
         #expect(isThere && test.state.staticSets(in: apex) == [redirection])
         #expect(test.end(of: apex) == nil)
     }
-
-    @Test mutating func atLevelOneNothingEnds() throws {
-        test = try StateUnderTest(level: 1)
-        try add(endingAfter: 60)
-        try test.apply(.advance, after: 60)
-        #expect(isThere)
-    }
 }
 
 extension StateUnderTest {

@@ -131,12 +131,6 @@ import Zones
         #expect(throws: ClusterStateError.refused(.nothingToUndo(zone))) {
             try undo()
         }
-        test = try StateUnderTest(level: 1)
-        try load([])
-        #expect(throws: ClusterStateError.refused(.nothingToUndo(zone))) {
-            try undo()
-        }
-        #expect(test.state.zones.zones[apex] != nil)
     }
 
     /// Only a limited number of the latest changes is kept.

@@ -32,17 +32,17 @@ import Testing
     }
 
     private func publication(
-        level: UInt32 = 2, moved: String = "",
+        moved: String = "",
         since: @escaping (ScopedAddress) -> UInt64 = { _ in 0 }
     ) -> Publication {
         let moved = IPAddress(moved)
         return Naming.publication(
-            of: guest, under: policy, by: DerivationRules(level: level), nowSeconds: 0,
+            of: guest, under: policy, nowSeconds: 0,
             firstSeen: since, hasMoved: { $0.address == moved })
     }
 
-    private func addresses(level: UInt32 = 2, moved: String = "") -> [String] {
-        publication(level: level, moved: moved).claims.compactMap(\.address?.description)
+    private func addresses(moved: String = "") -> [String] {
+        publication(moved: moved).claims.compactMap(\.address?.description)
     }
 
     // MARK: Leases
@@ -51,15 +51,12 @@ import Testing
     @Test mutating func aLeaseBesideAGrownAddressIsPublished() throws {
         try give("2001:db8:5::1a3/128", "fd12:3456:789a:1:be24:11ff:fe00:6b/64")
         #expect(addresses() == ["2001:db8:5::1a3"])
-        #expect(addresses(level: 1).isEmpty)
-        #expect(publication(level: 1).findings.map(\.reason).contains(.hostRoute))
     }
 
     @Test mutating func whatMovesAboutIsPublishedOnlyWhereItIsConfigured() throws {
         try give("10.0.5.10/24", "10.0.5.100/32", "2001:db8:5::1/64", "2001:db8:5::100/128")
         #expect(addresses() == ["10.0.5.10", "2001:db8:5::1", "2001:db8:5::100"])
         #expect(addresses(moved: "2001:db8:5::100") == ["10.0.5.10", "2001:db8:5::1"])
-        #expect(addresses(level: 1) == ["10.0.5.10", "2001:db8:5::1"])
         try give("2001:db8:5::100/64", origin: .cloudInit)
         #expect(addresses(moved: "2001:db8:5::100").contains("2001:db8:5::100"))
     }
@@ -74,7 +71,6 @@ import Testing
         guest.tags = ["prod", stored]
         policy.mappings[0].trustedTags = [typed]
         #expect(publication().claims.count == 2)
-        #expect(publication(level: 1).claims.count == (typed == stored ? 2 : 1))
         policy.mappings[0].trustedTags = []
         policy.filter = GuestFilter(skippedTags: [typed])
         #expect(publication().claims.isEmpty)
@@ -153,6 +149,5 @@ import Testing
             publication.findings.map(\.reason) == [
                 .tooManyAddresses(count: limit + 90, limit: limit)
             ])
-        #expect(self.publication(level: 1).claims.count == limit + 89)
     }
 }

@@ -1,7 +1,7 @@
 import Inventory
 import Testing
 
-/// Unplugged NICs and inherited IPv6 names from level 5 on, beside what level 4 publishes.
+/// Unplugged NICs and inherited IPv6 names.
 @Suite struct InterfaceNamingTests {
     private var policy = NamingPolicy()
     private var guest = Guest(
@@ -40,14 +40,14 @@ import Testing
         guest = guest.applying(overrides)
     }
 
-    private func publication(level: UInt32 = 5) -> Publication {
+    private func publication() -> Publication {
         Naming.publication(
-            of: guest, under: policy, by: DerivationRules(level: level), nowSeconds: 0,
+            of: guest, under: policy, nowSeconds: 0,
             firstSeen: { _ in 0 })
     }
 
-    private func addresses(in zone: String = "lan", level: UInt32 = 5) -> Set<String> {
-        let claims = publication(level: level).claims.filter {
+    private func addresses(in zone: String = "lan") -> Set<String> {
+        let claims = publication().claims.filter {
             "\($0.name)" == "fw.\(zone).example."
         }
         return Set(claims.compactMap(\.address?.description))
@@ -61,7 +61,6 @@ import Testing
         guest.interfaces[0].isLinkDown = true
         #expect(addresses() == ["10.1.0.2"])
         #expect(publication().findings.map(\.reason) == [.linkDown, .linkDown])
-        #expect(addresses(level: 4) == ["10.1.0.1", "10.1.0.2", "2001:db8:1::1"])
         try give("eth1", "10.2.0.2/24", nic: 1)
         try set("10.1.0.9/24")
         #expect(addresses().contains("10.1.0.9"))
@@ -73,7 +72,7 @@ import Testing
         try give("eth1", other, nic: 1)
         guest.interfaces[0].isLinkDown = true
         guest.interfaces[1].isLinkDown = isDown
-        #expect(addresses().contains("10.1.0.1") && addresses() == addresses(level: 4))
+        #expect(addresses().contains("10.1.0.1"))
     }
 
     // MARK: IPv6 follows IPv4
@@ -86,8 +85,6 @@ import Testing
         try give(stem + "4", "2001:db8:4::1/64")
         #expect(addresses() == ["10.1.0.1", "2001:db8:1::1"])
         #expect(addresses(in: "iot") == ["10.2.0.1", "2001:db8:2::1"])
-        #expect(addresses(level: 4) == Set(["10.1.0.1"] + (1...4).map { "2001:db8:\($0)::1" }))
-        #expect(addresses(in: "iot", level: 4) == ["10.2.0.1"])
     }
 
     @Test(
@@ -98,37 +95,34 @@ import Testing
         if manner == "full name" { guest.name = "fw.lan.example" }
         if manner == "set address" { try set("10.1.0.1/24") }
         #expect(addresses() == ["10.1.0.1", "2001:db8:1::1"])
-        #expect(addresses(level: 4) == ["10.1.0.1", "2001:db8:1::1", "2001:db8:3::1"])
     }
 
-    @Test(arguments: ["br0", "eth0:1", "eth0", ""], [UInt32(4), 5])
-    mutating func aNICSharesTheNameOfItsBridgeOrAlias(device: String, level: UInt32) throws {
+    @Test(arguments: ["br0", "eth0:1", "eth0", ""])
+    mutating func aNICSharesTheNameOfItsBridgeOrAlias(device: String) throws {
         try give(device, "10.1.0.1/24")
         try give("eth0", "2001:db8:1::1/64", "fd00::1/64")
         try give("eth1", "2001:db8:2::1/64", nic: 1)
-        #expect(addresses(level: level) == ["10.1.0.1", "2001:db8:1::1"])
+        #expect(addresses() == ["10.1.0.1", "2001:db8:1::1"])
         policy.inheritsIPv4Names = true
-        #expect(addresses(level: level) == ["10.1.0.1", "2001:db8:1::1", "fd00::1"])
+        #expect(addresses() == ["10.1.0.1", "2001:db8:1::1", "fd00::1"])
     }
 
-    @Test(arguments: [UInt32(4), 5])
-    mutating func ipv6FollowsASetAddressInAnotherNetwork(level: UInt32) throws {
+    @Test mutating func ipv6FollowsASetAddressInAnotherNetwork() throws {
         try give("eth0", "192.0.2.1/24", "2001:db8:1::1/64")
         try set("10.1.0.9/24")
-        #expect(addresses(level: level) == ["10.1.0.9", "2001:db8:1::1"])
+        #expect(addresses() == ["10.1.0.9", "2001:db8:1::1"])
     }
 
-    @Test(arguments: [UInt32(4), 5])
-    mutating func aFullNameNeedsNoIPv4(level: UInt32) throws {
+    @Test mutating func aFullNameNeedsNoIPv4() throws {
         guest.name = "fw.lan.example"
         try give("eth0", "2001:db8:1::1/64")
-        #expect(addresses(level: level) == ["2001:db8:1::1"])
+        #expect(addresses() == ["2001:db8:1::1"])
     }
 
     @Test mutating func aHeardAddressFollowsOutOfTheMappedPrefix() throws {
         policy.mappings[1].networks.append(try #require(CIDR("2001:db8:1::/64")))
         try give("", "10.1.0.1/24", "2001:db8:2:0:be24:11ff:fe00:0/64", origin: .heard)
-        #expect(addresses().count == 2 && addresses(level: 4) == ["10.1.0.1"])
+        #expect(addresses().count == 2)
     }
 
     @Test mutating func theLastingAddressOfLinuxDoesNotWait() throws {
@@ -137,7 +131,5 @@ import Testing
         #expect(addresses() == ["10.1.0.1"])
         guest.interfaces[0].addresses[2].isListedLast = true
         #expect(addresses() == ["10.1.0.1", "2001:db8:1:0:bbb2:1:2:3"])
-        guest = GuestReport(guest: guest, addresses: .observed).atLevelFour.guest
-        #expect(addresses(level: 4) == ["10.1.0.1"])
     }
 }

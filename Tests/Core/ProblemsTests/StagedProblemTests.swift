@@ -5,7 +5,9 @@ import Testing
 /// Every code has a case in Tests/Scenarios/problems/problem_cases.
 @Suite struct StagedProblemTests {
     /// The codes whose cause cannot be brought about, each with the reason.
-    private static let unstaged: [ProblemCode: String] = [:]
+    private static let unstaged: [ProblemCode: String] = [
+        .leaderProblem: "it needs a leader of a later version"
+    ]
 
     /// The quoted words in the arguments of each `@case`.
     private static func stagedNames() throws -> Set<String> {

@@ -39,10 +39,6 @@ import Zones
         #expect(try apexes(["fd00::/8"]) == ["d.f.ip6.arpa."])
         #expect(try apexes(["fd00::/8", "fd12:3456:789a::/48"]) == ["d.f.ip6.arpa."])
         #expect(try apexes(["fc00::/7"]) == ["c.f.ip6.arpa.", "d.f.ip6.arpa."])
-        let network = try #require(CIDR("fd00::/8"))
-        #expect(throws: ReverseZoneError.wholeTree(network)) {
-            try ReverseZone.covering([network], isClassless: false, by: DerivationRules(level: 1))
-        }
         #expect(throws: ReverseZoneError.self) { try apexes(["fc00::/6"]) }
     }
 

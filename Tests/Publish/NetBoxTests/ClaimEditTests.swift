@@ -43,9 +43,13 @@ import Testing
             let claim = ClaimedAddress(
                 UInt64(host), in: pool, at: IPAddress(rig.address(host)), for: ["door"])
             let server = try NetBoxAddresses(settings) { _ in ClaimedAddresses([claim]) }
-            let label = AddressLabel(claim.number, for: "door", isRecorded: isRecorded)
+            let label = AddressLabel(claim.number, for: "door")
             let made = try await server.allocate(claim.address, in: pool, as: label)
             let id = try #require(made.flatMap { Int($0.object) })
+            if !isRecorded {
+                let cleared = "{\"custom_fields\":{\"\(GuestMark.writtenField)\":null}}"
+                try await rig.call(.patch, .address, id, cleared)
+            }
             try await rig.call(.patch, .address, id, "{\(edit)}")
             let kept = try await server.remove(claim.number)
             #expect(kept.count == (edits.contains(edit) ? 1 : 0), "\(edit)")

@@ -84,15 +84,20 @@ import Testing
         for host in 3...holders.count { #expect(try await rig.row(host) == nil) }
     }
 
+    /// Gives a claim's row the mark that versions before 0.7.0 wrote.
+    private func markWithoutDescription(_ host: Int, _ rig: Rig) async throws {
+        let mark = "pipam/\(rig.settings.cluster)/claim/\(host)#"
+        try await rig.edit(host, ["custom_pipam": .string(mark)])
+    }
+
     @Test func guestsEarlierMarksAreJudgedByTheirForm() async throws {
         var rig = try await Rig()
         let server = try PHPIPAMAddresses(rig.settings)
         let holders = ["ci/job:7", "id 0a1b2c3d", "new entry 7 (tv)", "offer 12", "door, keep it"]
         for (host, holder) in zip(1..., holders) {
-            let label = AddressLabel(UInt64(host), for: holder, isRecorded: false)
+            let label = AddressLabel(UInt64(host), for: holder)
             _ = try await server.allocate(nil, in: try pool(rig), as: label)
-            let mark = try await rig.row(host)?["custom_pipam"]?.text
-            #expect(mark == "pipam/\(rig.settings.cluster)/claim/\(host)#")
+            try await markWithoutDescription(host, rig)
             try rig.add(100 + host, host: host)
         }
         try await rig.run()
@@ -112,8 +117,9 @@ import Testing
         ]
         for (host, edit) in zip(1..., edits) {
             let server = try server(rig, ("door", false, ""), at: host)
-            let label = AddressLabel(UInt64(host), for: "door", isRecorded: isRecorded)
+            let label = AddressLabel(UInt64(host), for: "door")
             _ = try await server.allocate(nil, in: try pool(rig), as: label)
+            if !isRecorded { try await markWithoutDescription(host, rig) }
             try await rig.edit(host, [edit.field: edit.value])
         }
         for (host, edit) in zip(1..., edits) {

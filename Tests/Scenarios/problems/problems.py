@@ -123,7 +123,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument('names', nargs='*')
     parser.add_argument('--slow', action='store_true')
-    parser.add_argument('--old', help='the folder of the programs of release 0.2.0')
+    parser.add_argument('--old', help='the folder of the programs of an earlier release')
     parser.add_argument('--once', action='store_true', help='repeat no case',
                         default=bool(os.environ.get('PIPAM_NO_RETRIES')))
     parser.add_argument('--inside', help=argparse.SUPPRESS)

@@ -89,7 +89,7 @@ class Agent(Control):
         self.lab = lab
         self.directory = lab.directory / name
         self.directory.mkdir()
-        older, _ = lab.programs.values()
+        older, *_ = lab.programs.values()
         super().__init__(self.directory / 's', older[-1] + 'ctl')
         self.dns_port = free_port()
         self.configuration = self.directory / 'pipam.toml'

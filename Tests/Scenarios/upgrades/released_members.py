@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
-"""Three members of 0.8.0 are a cluster again, and still know an old copy of one of them.
+"""Three members of 0.8.0 are a cluster again, and still know an old copy of one of them. Three of
+0.3.0 pause until none of that version is left.
 
-`members` in its archive has their data directories, after two renames and a reset, and the
-directory that they share. `old` is an earlier copy of `third`, and `fenced` one that was told so.
+`members` in each archive has their data directories, and the directory that they share. Those of
+0.8.0 have seen two renames and a reset; `old` is an earlier copy of `third`, and `fenced` one that
+was told so. Of those of 0.3.0, `first` was stopped before the others confirmed the last claims.
 """
 
 import contextlib
@@ -11,6 +13,7 @@ import pathlib
 import tarfile
 import tempfile
 import time
+from collections.abc import Callable, Iterator
 
 import host_lab
 from page_lab import PROGRAMS, ROOT
@@ -18,7 +21,7 @@ from released_agent import ReleasedAgent
 from rig.barrier import settled
 from rig.control import Control
 from rig.name_server import NameServer
-from rig.waiting import becomes, check, wait
+from rig.waiting import DEADLINE, becomes, check, wait
 
 SETTINGS = """\
 data_dir = "{members}/{state}"
@@ -60,22 +63,57 @@ class Member(ReleasedAgent):
         listed = self.get("/v1/cluster/members")["members"]
         return sorted([one["name"], one["id"], one["is_voter"]] for one in listed)
 
+    def has(self, code: str) -> bool:
+        return any(one["code"] == code for one in self.get("/v1/status")["problems"])
+
     def is_fenced(self) -> bool:
-        return any(one["code"] == "host_rolled_back" for one in self.get("/v1/status")["problems"])
+        return self.has("host_rolled_back")
+
+    def claims(self) -> dict[str, str]:
+        return {one["key"]: one["address"] for one in self.get("/v1/addresses")["claims"]}
 
 
-def main() -> None:
-    host_lab.enter()
-    with tempfile.TemporaryDirectory(prefix="pipam-") as folder, contextlib.ExitStack() as stack:
+@contextlib.contextmanager
+def unpacked(name: str) -> Iterator[tuple[Callable[[str], Member], dict]]:
+    """Gives what makes a member of an archive, and what the members showed."""
+    with tempfile.TemporaryDirectory(prefix="pipam-") as folder:
         archive = pathlib.Path(folder)
-        with tarfile.open(ROOT / "Tests/Released/state-7dea3bfd.tar.gz") as files:
+        with tarfile.open(ROOT / "Tests/Released" / name) as files:
             files.extractall(archive)
         expected = json.loads((archive / "expected.json").read_text())["members"]
         offset = int(expected["time"] - time.time())
+        yield (lambda state: Member(archive, state, offset)), expected
 
-        def member(state: str) -> Member:
-            return Member(archive, state, offset)
 
+def pause_until_the_last_is_removed() -> None:
+    with unpacked("members-161026e1.tar.gz") as (member, expected), member("first") as first:
+        wait("the first host says that it pauses", lambda: first.has("upgrade_unfinished"))
+        check("it answers queries", first.dns.resolve("www.old.example"), ["192.0.2.80"])
+        first.ctl("zone", "add", "new.example", refused="paused until every host is upgraded")
+        with member("second") as second:
+            wait("the third is removed", lambda: second.ctl("cluster", "remove", "west", "--force"))
+            wait("the cluster at the agents' level", second.is_upgraded)
+            first.ctl("zone", "add", "new.example")
+            settled([first, second])
+            for one in (first, second):
+                check("a member has every confirmed claim", one.claims(), expected["claims"])
+                check("and no pause", one.has("upgrade_unfinished"), False)
+                check("and a later serial", one.dns.serial("old.example") > expected["serial"], True)
+
+
+def recover_during_the_pause() -> None:
+    with unpacked("members-161026e1.tar.gz") as (member, expected), member("third") as third:
+        wait("the host says that it pauses", lambda: third.has("upgrade_unfinished"))
+        third.ctl("cluster", "recover", "--yes-i-lost-the-majority")
+        third.process.wait(DEADLINE)
+        third.start()
+        wait("the cluster at the agent's level", third.is_upgraded)
+        third.ctl("zone", "add", "new.example")
+        check("it has every confirmed claim", third.claims(), expected["claims"])
+
+
+def know_old_copies() -> None:
+    with unpacked("state-7dea3bfd.tar.gz") as (member, expected), contextlib.ExitStack() as stack:
         with member("fenced") as copy:
             wait("a copy that was told so knows it alone", copy.is_fenced)
         first, second = (stack.enter_context(member(state)) for state in ("first", "second"))
@@ -89,6 +127,13 @@ def main() -> None:
         for one in (first, second, third):
             check("a member has the same members", one.members(), expected["members"])
             check("and the new zone", bool(one.dns.resolve("new.example", "SOA")), True)
+
+
+def main() -> None:
+    host_lab.enter()
+    know_old_copies()
+    pause_until_the_last_is_removed()
+    recover_during_the_pause()
 
 
 if __name__ == "__main__":

@@ -1,15 +1,20 @@
 #!/usr/bin/env python3
 """A cluster of an older release, upgraded host by host under queries, through the rise of the level.
 
-    upgrade_cluster.py --old /usr/bin/pipam --new .build/debug/pipam
+    upgrade_cluster.py --old /usr/bin/pipam --new .build/debug/pipam [--older PIPAM] [--lost]
 
-Both are commands, split at spaces, that become `pipam`. Three agents of the older program have
-guests, claims, and the operator's records and zones. Then each gets the newer program, while its
-name server is asked all the time. The script checks what follows, and ends with 1 if that fails:
+All are commands, split at spaces, that become `pipam`. Three agents of the old program have guests,
+claims, and the operator's records and zones. With --older, that program has written the beginning
+of their logs. Then each gets the new program, while its name server is asked all the time; with
+--lost, the last one is removed instead. The script checks what follows, and ends with 1 if that
+fails:
 
-    mixed       agents of both programs hold the same claims and zones, whichever leads
+    mixed       from the release before: both programs hold the same claims and zones, whichever
+                leads
+    paused      from an older log: an upgraded host refuses changes and says so, and the claims that
+                the others confirm meanwhile stay
     level       it rises once the last host was upgraded, and not before
-    unchanged   no zone has another content or serial for it
+    unchanged   no zone has another content for it, nor a lower serial; without a pause, the same one
     answers     no host gave a wrong answer; how long each gave none
     quiet       no host reports different data or stalled work
 
@@ -18,6 +23,7 @@ name server is asked all the time. The script checks what follows, and ends with
 
 import argparse
 import os
+import re
 import shutil
 import threading
 import time
@@ -28,7 +34,8 @@ from rig.alarms import alarms
 from rig.errors import NoAnswer, Refused
 from rig.name_server import NameServer
 
-OLD, NEW = 'the older', 'the newer'
+OLDER, OLD, NEW = 'the older', 'the old', 'the new'
+PREVIOUS_LEVEL = 8
 NAMES = ('pve1', 'pve2', 'pve3')
 ZONE_FILE = """$ORIGIN corp.example.
 $TTL 300
@@ -95,48 +102,92 @@ def levels(lab):
     return {agent.get('/v1/cluster')['level'] for agent in lab.running}
 
 
-def upgrade(lab, name, first_levels, last):
-    agent = lab.agents[name]
-    agent.stop()
-    agent.start(NEW)
+def replace(lab, name, program, is_killed=False):
+    lab.agents[name].stop(is_killed)
+    lab.agents[name].start(program)
+
+
+def work_together(lab, name):
     lab.catch_up(name)
-    if not last:
-        if levels(lab) != first_levels:
-            fail('the level rose before {0} hosts could follow'.format(len(NAMES)), lab)
-        lab.lead(name)
-        refusal = (503, 'wait for the upgrade') if max(first_levels) < 4 else None
-        agent.post('/v1/addresses/add', {'address': '10.0.9.30'}, refused=refusal)
-        lab.compare()
-        lab.lead(NAMES[-1])
-        lab.compare()
+    lab.lead(name)
+    lab.agents[name].post('/v1/addresses/add', {'address': '10.0.9.30'})
+    lab.compare()
+    lab.lead(NAMES[-1])
+    lab.compare()
 
 
-def run(lab):
-    lab.begin()
+def pause(lab, name):
+    agent = lab.agents[name]
+    lab.until('the pause in the status', lambda: any(
+        problem['code'] == 'upgrade_unfinished' for problem in agent.get('/v1/status')['problems']))
+    agent.post('/v1/addresses/add', {'address': '10.0.9.30'}, refused=(503, 'paused'))
+    if name != NAMES[0]:
+        return
+    for other in NAMES[1:] * 2:
+        key = 'chosen-{0}'.format(next(lab.numbers))
+        body = {'subnet': '10.0.0.0/16', 'key': key}
+        claim = lab.until('a claim', lambda: lab.agents[other].post('/v1/addresses/claim', body))
+        lab.until('its confirmation', lambda: lab.agents[other].post('/v1/addresses/confirm', body))
+        lab.granted[key] = claim['claim']['address']
+    lab.say('paused: {0}, while the others confirm claims'.format(agent))
+
+
+def prepare(lab):
+    """Returns whether the logs have entries from before the previous release."""
+    first = OLDER if OLDER in lab.programs else OLD
     for name in NAMES:
-        lab.join(name, OLD, is_voter=True)
+        lab.join(name, first, is_voter=True)
     lab.until('the guests', lambda: 'vm119' in zones(lab.agents['pve3']).get('example.com.', ''))
     operate(lab)
+    is_old = max(levels(lab)) < PREVIOUS_LEVEL
+    for name in NAMES if first == OLDER else ():
+        # A stop could write a snapshot.
+        replace(lab, name, OLD, is_killed=True)
+        lab.catch_up(name)
+    if first == OLDER:
+        lab.until('the level of the old program', lambda: levels(lab) == {PREVIOUS_LEVEL})
     lab.compare()
+    return is_old
+
+
+def serial_apart(text):
+    serial = re.search(r'SOA\s+\S+\s+\S+\s+\(?\s*(\d+)', text)[1]
+    return text.replace(serial, 'SERIAL'), int(serial)
+
+
+def check_zones(lab, before, may_skip):
+    for agent in lab.running:
+        after = zones(agent)
+        for zone in sorted(before.keys() | after.keys()):
+            (old, first), (new, last) = (serial_apart(one[zone]) for one in (before, after))
+            if old != new or last < first or last != first and not may_skip:
+                fail('{0} was\n{1}\nand is\n{2}'.format(zone, before[zone], after[zone]), lab)
+    lab.say('unchanged: {0} zones'.format(len(before)))
+
+
+def run(lab, is_last_lost):
+    lab.begin()
+    is_old = prepare(lab)
     before = zones(lab.leader())
     questions = [Questions(lab.agents[name]) for name in NAMES]
     for thread in questions:
         thread.start()
-    first_levels = levels(lab)
-    for name in NAMES:
-        upgrade(lab, name, first_levels, last=name == NAMES[-1])
-    level = lab.until(
-        'a higher level', lambda: max(levels(lab)) > max(first_levels) and levels(lab))
-    lab.until('one level', lambda: len(levels(lab)) == 1)
-    lab.say('level: {0} on all hosts'.format(max(level)))
-    lab.compare()
+    first_level = max(levels(lab))
+    for name in NAMES[:-1]:
+        replace(lab, name, NEW, is_killed=OLDER in lab.programs)
+        (pause if is_old else work_together)(lab, name)
+        if levels(lab) != {first_level}:
+            fail('the level rose before {0} hosts could follow'.format(len(NAMES)), lab)
+    if is_last_lost:
+        lab.remove(NAMES[-1])
+    else:
+        replace(lab, NAMES[-1], NEW, is_killed=OLDER in lab.programs)
+    lab.until('a higher level', lambda: min(levels(lab)) > PREVIOUS_LEVEL)
+    lab.say('level: {0} on all hosts'.format(max(levels(lab))))
     for agent in lab.running:
-        after = zones(agent)
-        for zone in sorted(before.keys() | after.keys()):
-            if before.get(zone) != after.get(zone):
-                fail('{0} was\n{1}\nand is\n{2}'.format(
-                    zone, before.get(zone), after.get(zone)), lab)
-    lab.say('unchanged: {0} zones, content and serials'.format(len(before)))
+        lab.claim(agent, next(lab.numbers))
+    lab.compare()
+    check_zones(lab, before, may_skip=is_old)
     for thread in questions:
         thread.has_ended = True
         thread.join()
@@ -152,14 +203,17 @@ def run(lab):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split('\n', 1)[0])
-    parser.add_argument('--old', required=True, help='pipam of the release before; pipamctl beside it')
+    parser.add_argument('--old', required=True, help='pipam of an earlier release; pipamctl beside it')
     parser.add_argument('--new', required=True, help='pipam of this one')
+    parser.add_argument('--older', help='pipam of a release before that')
+    parser.add_argument('--lost', action='store_true', help='the last host never returns')
     parser.add_argument('--directory', default='/dev/shm')
     options = parser.parse_args()
     mixed_cluster.NODES = len(NAMES)
-    lab = Lab({OLD: options.old, NEW: options.new}, options.directory)
+    programs = {OLDER: options.older, OLD: options.old, NEW: options.new}
+    lab = Lab({kind: one for kind, one in programs.items() if one}, options.directory)
     try:
-        run(lab)
+        run(lab, options.lost)
         lab.say('all of it is so')
     finally:
         lab.end()

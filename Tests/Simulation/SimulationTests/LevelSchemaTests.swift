@@ -2,7 +2,7 @@ import Testing
 
 @testable import Simulation
 
-/// The schema finds the parts of entries at which programs of the first level stop.
+/// The schema finds the parts of entries at which programs of the former level stop.
 @Suite struct LevelSchemaTests {
     /// A field of protocol buffers with octets in it.
     private func field(_ number: UInt8, _ content: [UInt8]) -> [UInt8] {
@@ -11,7 +11,7 @@ import Testing
     }
 
     private func unknownField(_ octets: [UInt8]) -> String? {
-        LevelSchema.first.unknownField(in: octets[...], as: "Proposal")
+        LevelSchema.former.unknownField(in: octets[...], as: "Proposal")
     }
 
     @Test func whatWasThereIsKnown() {
@@ -24,7 +24,7 @@ import Testing
         #expect(unknownField([15 << 3, 1]) == "Proposal.15")
         // Found.founder.node, and one more in it.
         #expect(unknownField(field(5, field(2, [15 << 3, 1])))?.contains("Found.15") == true)
-        // A guest of a kind that the first level does not have.
+        // A guest of a kind that the former level does not have.
         let guest = field(4, field(1, field(1, [2 << 3, 9])))
         let path = "Proposal.5: Command.4: ReportGuests.1: GuestReport.1: Guest.2 of 9"
         #expect(unknownField(field(5, guest)) == path)

@@ -57,7 +57,9 @@ struct JoinHandler: Sendable {
     private func objection(
         to request: ClusterState.JoinRequest, at place: ProxmoxPlace?, level: UInt32
     ) async -> JoinObjection? {
-        guard request.level >= level else { return .tooOld(version: request.version) }
+        guard request.level >= max(level, Level.v080) else {
+            return .tooOld(version: request.version)
+        }
         // Not the other way round: just after `pvecm add`, the leader's list may lack the host.
         return place?.lacks(await runtime.split.ownPlace()) == true ? .splitOff : nil
     }
@@ -111,11 +113,10 @@ struct JoinHandler: Sendable {
         guard let id = ReplicaID(candidate.replica) else {
             return JoinReply(state: .refused, reason: "replica 0 is nobody")
         }
-        let rules = await stateStore.read(\.rules)
         let author = candidate.author.map { CommandAuthor($0, host: request.name) }
         let context = MembershipContext(
             timeSeconds: WallClock.nowSeconds(), member: member, replaced: replaced,
-            author: rules.readable(author: author))
+            author: author)
         let outcome = await runtime.handle.propose(.addLearner(id), context: context.encoded())
         if outcome == .accepted {
             runtime.logger.notice(

@@ -51,9 +51,11 @@ struct LeaderTasks: Sendable {
             }
             do {
                 let isSettled = try await keepMembers(&silences)
+                try await raiseLevel(under: term)
+                try await stateStore.offerState(underTerm: term)
+                guard await !stateStore.read(\.isPaused) else { continue }
                 try await turnClockBack(&aheadSince, under: term)
                 try await proposeTime(under: term)
-                try await raiseLevel(under: term)
                 try await updateNameServers(under: term)
                 let nextBeat = WallClock.nowSeconds() + UInt64(Beat.interval.components.seconds)
                 isIdle = await stateStore.read(\.nextAdvanceSeconds) >= nextBeat && isSettled

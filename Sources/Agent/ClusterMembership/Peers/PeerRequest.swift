@@ -20,25 +20,24 @@ package enum PeerRequest: Hashable, Sendable {
     case introduction([JoinReply.Contact])
     /// Asks for the digests of zones at certain serials.
     case digests([DigestRequest])
-    /// The leader has read the list of guests. A member of an earlier version, which does not know
-    /// this request, keeps reading the list itself.
+    /// The leader has read the list of guests.
     case list(ListNotice)
     /// Reports to the leader that a member leaves or is back. The answer is 0 if it should retry.
     case presence(Presence)
     /// Asks for the `ProviderDigests` of a member's configuration.
     case providers
-    /// Asks whether the sender is still a member. A node before 0.4.0 answers with no octets.
+    /// Asks whether the sender is still a member.
     case membership(MembershipReport)
-    /// Sends recent refusals, which `UpdateNotices` decodes. A node before 0.5.0 ignores them.
+    /// Sends recent refusals, which `UpdateNotices` decodes.
     case refusals([UInt8])
-    /// Exchanges what was sent by mail. A node before 0.5.0 answers with no octets.
+    /// Exchanges what was sent by mail.
     case mail([UInt8])
-    /// Compares two members' places in Proxmox. A node before 0.8.0 answers with no octets.
+    /// Compares two members' places in Proxmox.
     case place(ProxmoxPlace)
     /// A backup was restored. The answer comes when that has taken effect on the member.
     case restored
     /// Asks for the digest of a node's state at an index. The answer has no octets if the node is
-    /// past it, does not get there within `indexTimeout`, or is older than 0.8.0.
+    /// past it, or does not get there within `indexTimeout`.
     case stateDigestAt(UInt64)
 
     /// How long a node waits for the index of `stateDigestAt`.

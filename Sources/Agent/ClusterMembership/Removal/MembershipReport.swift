@@ -132,12 +132,6 @@ struct MembershipKnowledge: Sendable {
         return (seconds, sender) > (recovery.atSeconds, own)
     }
 
-    /// Whether the replica ID of a node before 0.4.0, which sends no report, shows that this node
-    /// was removed. Only a recovery changes a member's ID, and it removes all other members.
-    func isRemoved(byNumber replica: UInt64, of sender: NodeID) -> Bool {
-        members[sender].map { $0 != replica } ?? false
-    }
-
     /// The record of a member that a recovery on this host dropped; `nil` if the node is no such
     /// member.
     func lost(_ node: NodeID) -> RecoveryRecord.Lost? {

@@ -148,22 +148,12 @@ extension RemovalWatch {
         guard let network = state.withLock({ $0.network }), let node = MemberURI(uri)?.node
         else { return nil }
         let request = PeerRequest.membership(await report(for: node)).octets
-        let number = Mutex<UInt64?>(nil)
         // Neither silence nor a refusal says anything about this node.
         guard
             let octets = try? await network.peers.request(
-                address: address, identity: uri, request, within: Self.timeout,
-                greeted: { replica in number.withLock { $0 = replica?.number } })
+                address: address, identity: uri, request, within: Self.timeout)
         else { return nil }
-        if PeerJSON.decode(MembershipReport.self, octets) != nil {
-            return await successor(node, answering: octets)
-        }
-        guard let replica = number.withLock({ $0 }),
-            await knowledge().isRemoved(byNumber: replica, of: node)
-        else { return nil }
-        let name = await stateStore.read { $0.members[node]?.name } ?? "\(node)"
-        markRemoved(RemovalRecord(replica: identity.replica.number, toldBy: name))
-        return name
+        return await successor(node, answering: octets)
     }
 
     /// Whether a leader's snapshot may replace this node's state. One from an old copy would

@@ -57,6 +57,7 @@ extension ClusterRuntime {
         async let _ = awaitState()
         async let _ = roster.run(following: stateStore, logger: logger)
         async let _ = split.run()
+        async let _ = stateStore.requestAdoptions()
         await removals.run()
     }
 
@@ -200,10 +201,8 @@ extension ClusterRuntime {
         let sealingKey = sealingKey?.publicKey ?? []
         // Voters also report their time: the leader cannot advance the state's time alone.
         let now = WallClock.nowSeconds()
-        let isUninstalled = await stateStore.read(\.rules.delegatesToMembers) && isBeingUninstalled
-        let isRenamed = await stateStore.read {
-            $0.rules.renamesMembers && $0.member(named: member.name) == nil
-        }
+        let isUninstalled = isBeingUninstalled
+        let isRenamed = await stateStore.read { $0.member(named: member.name) == nil }
         let isReported = await stateStore.read { state in
             guard let known = state.members[node] else { return true }
             if state.isReportDue(from: node, atSeconds: now) { return false }

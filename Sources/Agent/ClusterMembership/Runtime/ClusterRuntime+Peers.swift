@@ -132,11 +132,6 @@ extension ClusterRuntime {
     /// from that node's certificate, which a CA of the cluster has issued.
     func record(_ contacts: [JoinReply.Contact], from identity: String) async {
         guard let current else { return }
-        if let node = MemberURI(identity)?.node {
-            // A removed host before 0.4.0 shows itself only by its introductions.
-            let name = start.view?.nodes.first { $0.node == node }?.name
-            await removals.recordCall(of: node, name: name, isFenced: false)
-        }
         let own = (node: self.identity.node, replica: self.identity.replica.number)
         let timeout = configuration.cluster.electionTimeout * Self.elections
         let hasLeader = leaderless.withLock { $0.map { .now - $0 < timeout } ?? true }

@@ -75,8 +75,7 @@ extension ClusterRuntime {
         }
     }
 
-    /// Tells the leader that this node is leaving or back, and returns whether it confirmed. A
-    /// leader of an earlier version answers, but does nothing.
+    /// Tells the leader that this node is leaving or back, and returns whether it confirmed.
     private func reportToLeader(_ presence: Presence, attempts: Int) async -> Bool {
         let request = PeerRequest.presence(presence).octets
         for _ in 0..<attempts where !Task.isCancelled {

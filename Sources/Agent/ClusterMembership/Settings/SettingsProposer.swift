@@ -248,7 +248,7 @@ package final class SettingsProposer: Sendable {
             let isAwaited = awaited == state.fileSettings && settings == whole
             // Proposing what is in force drops settings that wait for approval.
             let isNew = state.latestFileSettings != settings
-            // The cluster has this very file, as a version before level 5 read it.
+            // The cluster has this very file, as a version before 0.5.0 read it.
             let isUpgraded =
                 isLeader && isNew && state.latestFileSettings == settings.withoutZoneChoices
             guard state.cluster != nil, isOwn || isAwaited || isUpgraded else { return nil }

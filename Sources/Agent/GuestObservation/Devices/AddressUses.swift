@@ -119,9 +119,7 @@ struct AddressUses: Sendable {
     ) -> Finding? {
         guard let use = uses[address]?[mac] else { return nil }
         var seen = Device(address.address, mac: mac, isReply: use.isReply)
-        if state.rules.keepsSightings {
-            seen.port = Self.port(of: mac, at: address, heardOn: use.port, node, state)
-        }
+        seen.port = Self.port(of: mac, at: address, heardOn: use.port, node, state)
         return Finding(pool: use.pool, device: seen, isForeign: !state.isOnGuest(mac))
     }
 
@@ -157,7 +155,7 @@ struct AddressUses: Sendable {
             if let found = sighting(of: answer.mac, at: address, state),
                 SightingIntake(state).table(ofGuests: found.device, in: found.pool, atSeconds: now)
                     != nil
-                    || holder == nil && SightingIntake(state).isDeviceBeforeLevelEight(answer.mac)
+                    || holder == nil && SightingIntake(state).isTakenForDevice(answer.mac)
             {
                 return found
             }

@@ -72,8 +72,7 @@ package actor DeviceWatch {
     private func turn(onBridges: Bool) async {
         let changed = await stateStore.read { [index] state -> (UInt64, BridgeNetworks)? in
             guard state.index != index else { return nil }
-            let known = state.rules.keepsDevices ? state.networks.all() : []
-            return (state.index, BridgeNetworks(known))
+            return (state.index, BridgeNetworks(state.networks.all()))
         }
         if let changed {
             index = changed.0

@@ -40,19 +40,18 @@ struct ProposedChanges: Sendable {
         {
             pieces.append(.reportSDN(publishing))
         }
-        if let report = findings.sdn, state.rules.knowsSDN {
+        if let report = findings.sdn {
             pieces += state.sdn.changes(
-                by: report, routingDomains: routingDomains, rules: state.rules
+                by: report, routingDomains: routingDomains
             )
             .map(Command.Body.changeSDN)
         }
-        if let links = findings.links.map(state.rules.readable), state.isChange(links) {
-            pieces.append(.reportLinks(links))
+        if var links = findings.links {
+            // The state does not store that.
+            links.exceedsLimit = false
+            if state.isChange(links) { pieces.append(.reportLinks(links)) }
         }
-        for report in reports {
-            let readable = state.rules.readable(report)
-            if state.isChange(readable) { pieces.append(.reportGuests([readable])) }
-        }
+        pieces += reports.filter { state.isChange($0) }.map { .reportGuests([$0]) }
         gone = findings.gone.filter { guests[$0]?.goneAtSeconds == nil }
             .map { ($0, guests[$0]?.guest.name) }
         pieces += gone.map { .reportGone([$0.id]) }

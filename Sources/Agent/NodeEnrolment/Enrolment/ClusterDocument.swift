@@ -47,7 +47,7 @@ package struct ClusterDocument: Equatable, Sendable {
     package internal(set) var bootstrapNode: NodeID
     /// When the cluster was founded, in seconds since 1970.
     package let createdSeconds: Int64
-    /// The feature level that the founder's program supported; `nil` before level 5.
+    /// The feature level that the founder's program supported;
     package let firstLevel: UInt32?
     /// The trusted CAs: the issuing one first, then the others, oldest first.
     package private(set) var authorities: [CA]

@@ -26,7 +26,7 @@ struct RestoreOperations: Sendable {
         try await store.catchUp()
         let content = try BackupFile.content(of: request.text)
         let backup = content.state
-        try await store.require(.restoring)
+        try await store.awaitUpgrade()
         let (cluster, refusal, settings, members) = await store.read { state in
             (
                 state.cluster, state.objection(toRestoring: backup), state.settings,

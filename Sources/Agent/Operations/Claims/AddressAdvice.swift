@@ -39,7 +39,7 @@ package struct AddressAdvice: Sendable {
         let networks = NetworkResolver(copy state, file: file)
         known = networks[pool]
         naming = state.settings.naming
-        canAmend = state.rules.amendsNetworks && (known.source != .seen || !known.ports.isEmpty)
+        canAmend = known.source != .seen || !known.ports.isEmpty
         let near = routers.filter { pool.routingDomain == .global && pool.subnet.contains($0) }
         gateway = known.network.gateways.first ?? near.first
         let question = NICProposal.Question(

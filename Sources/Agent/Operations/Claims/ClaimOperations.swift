@@ -67,7 +67,7 @@ struct ClaimOperations: Sendable {
             followsGuest: follows)
         claim.guest = guest
         claim.maker = request.id != nil ? user : nil
-        try await store.admit(.claim(claim))
+        try await store.awaitUpgrade()
         try await admitToken(to: pool)
         // Which guest's address it gets depends on the key's last claim, made on any host.
         if guest != nil || request.dryRun == true { try await store.catchUp() }
@@ -162,7 +162,7 @@ struct ClaimOperations: Sendable {
         let named = try await store.pool(request.subnet, request.routingDomain)
         let key = try key(request.holder, isID: request.id != nil, of: request.user)
         let pool = await present(named, for: key)
-        try await store.admit(.settleClaim(ClaimSettlement(action, pool: pool, key: key)))
+        try await store.awaitUpgrade()
         try await admitToken(to: pool)
         var fence = request.fence
         if let text = request.address {

@@ -8,6 +8,8 @@ struct ClusterFacts: Sendable {
     let index: UInt64
     /// The cluster's feature level, which decides the commands that members may use.
     let level: UInt32
+    /// Whether this node takes no changes until every member is upgraded.
+    let isPaused: Bool
     /// The members, sorted by name.
     let list: [Member]
     /// The members by node id.
@@ -22,6 +24,7 @@ struct ClusterFacts: Sendable {
     init(_ state: borrowing ReplicatedState) {
         index = state.index
         level = state.level
+        isPaused = state.isPaused
         list = state.memberList
         members = state.members
         hosts = Set(state.hosts.map(\.name))
@@ -32,6 +35,14 @@ struct ClusterFacts: Sendable {
     /// The highest level that every member supports.
     var commonLevel: UInt32 {
         list.filter { $0.successor == nil }.map(\.level).min() ?? level
+    }
+
+    /// The names of the other members whose upgrade a pause waits for.
+    func holdingUpPause(besides own: NodeID) -> [String] {
+        guard isPaused else { return [] }
+        return list.filter {
+            $0.node != own && $0.successor == nil && $0.level < DerivationRules.latest.level
+        }.map(\.name)
     }
 
     /// The member with this replica number; `nil` if there is none.

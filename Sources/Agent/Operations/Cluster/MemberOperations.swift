@@ -235,11 +235,10 @@ struct MemberOperations: Sendable {
         until isDone: @escaping @Sendable (borrowing ReplicatedState) -> Bool
     ) async throws(ControlError) {
         let deadline = ContinuousClock.now + .seconds(20)
-        let rules = await store.read(\.rules)
         let author = ControlAuthor.current.map { CommandAuthor($0, host: cluster?.nodeName ?? "") }
         while ContinuousClock.now < deadline {
             let context = MembershipContext(
-                timeSeconds: store.clock(), author: rules.readable(author: author))
+                timeSeconds: store.clock(), author: author)
             switch await host.change(change, context: context.encoded()) {
             case .accepted, .busy: break
             case .notLeader: throw Self.leadLost

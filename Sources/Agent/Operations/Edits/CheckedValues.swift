@@ -18,9 +18,7 @@ extension GivenName {
 
 extension WebLink {
     /// Validates a link; `nil` for an empty text, which removes one.
-    static func checked(_ text: String, under rules: DerivationRules) throws(ControlError)
-        -> String?
-    {
+    static func checked(_ text: String) throws(ControlError) -> String? {
         guard !text.isEmpty else { return nil }
         guard let link = read(text) else {
             throw .invalid(
@@ -28,8 +26,6 @@ extension WebLink {
                 remedy: "give one such as 8123, https:8443 or https://nas.example.com:5001/, "
                     + "without blanks, user or password")
         }
-        try Feature.links.require(at: rules.level)
-        if lacksHost(link) { try Feature.linksWithoutHost.require(at: rules.level) }
         return link
     }
 }

@@ -20,13 +20,11 @@ struct Editor: Sendable {
     let store: ControlStore
 
     /// Plans a request and submits its command, or only previews it in a dry run.
-    ///
-    /// - Parameter feature: refuses the edit before it is planned.
     func run<Request: EditRequest, Answer>(
-        _ request: Request, needs feature: Feature? = nil, plan: Plan<Request, Answer>
+        _ request: Request, plan: Plan<Request, Answer>
     ) async throws(ControlError) -> Answer {
+        try await store.awaitUpgrade()
         try await store.catchUp()
-        if let feature { try await store.require(feature) }
         let conditional = request as? any ConditionalRequest
         if request.dryRun {
             let state = await store.state
@@ -66,12 +64,11 @@ struct Editor: Sendable {
         }
     }
 
-    /// Returns the plan after two checks: the cluster's feature level allows it, and the
-    /// fingerprint `seen`, if given, still matches the edited object or the result of a dry run.
+    /// Returns the plan if the fingerprint `seen`, where given, still matches the edited object or
+    /// the result of a dry run.
     private func check<Answer>(
         _ planned: PlannedEdit<Answer>, seen: UInt32?, on state: ReplicatedState
     ) throws(ControlError) -> PlannedEdit<Answer> {
-        if let command = planned.command { try Feature.require(for: command, at: state.level) }
         guard let seen, planned.command != nil, seen != planned.subject?.fingerprint,
             seen != (try preview(planned, on: state).fingerprint)
         else { return planned }
@@ -89,7 +86,7 @@ struct Editor: Sendable {
         var state = present
         var step: AppliedStep?
         for body in planned.preparations + [command] {
-            let command = Command(state.rules.readable(body), atSeconds: store.clock())
+            let command = Command(body, atSeconds: store.clock())
             step = AppliedStep(trying: command, on: &state)
             if let refusal = step?.outcome.refusal { throw ControlError(refusal) }
         }
@@ -128,10 +125,7 @@ extension PlannedEdit {
         let revision = state.revisions.last { $0.index == (isPreview ? state.index : result.index) }
         switch (command, revision?.isFinal) {
         case (nil, _): break
-        // Below level 5, undo cannot withdraw a change.
-        case _ where result.outcome == .waiting && !state.rules.unifiesEdits: break
         case (_, false?): report.undo = isPreview ? nil : result.index
-        // Below level 5, these leave no revision.
         case (_, true?), (.keyed?, nil), (.edit(.forget)?, nil): report.isFinal = true
         case (_, nil): break
         }
@@ -155,10 +149,7 @@ extension PlannedEdit {
         let (subject, pronoun) =
             free.count == 1
             ? ("address \(free[0]) is", "it") : ("addresses \(free.sample()) are", "them")
-        let order =
-            state.rules.guardsEntryMoves
-            ? "; pipam gives \(pronoun) out only if no other is left" : ""
-        return ["the old \(subject) free now\(order)"]
+        return ["the old \(subject) free now; pipam gives \(pronoun) out only if no other is left"]
     }
 
     /// A warning if entries outlast the records that an edit has removed.

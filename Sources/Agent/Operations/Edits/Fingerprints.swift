@@ -31,11 +31,11 @@ extension AddedNetwork {
         let lists = [network.gateways, network.nameServers].map { "\($0)" }
         let ranges = [network.ranges, network.dhcpRanges].map { "\($0)" }
         let rest = "\(network.prefix) \(names) \(network.vlan?.number ?? 0)"
-        // A network without these has the same fingerprint on hosts with version 0.5.0.
-        let later: [NetworkField] = [
+        let optional: [NetworkField] = [
             .reserved, .probe, .description, .group, .sdnZone, .searchDomain,
         ]
-        let more = later.compactMap { field in network.text(of: field).map { [field.rawValue, $0] }
+        let more = optional.compactMap { field in
+            network.text(of: field).map { [field.rawValue, $0] }
         }
         return .init(fingerprintOf: [lists, ranges, network.bridges, [rest]] + more)
     }

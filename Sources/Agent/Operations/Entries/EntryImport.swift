@@ -155,7 +155,7 @@ struct EntryImport {
         drafts[place].spareNotes.append((host.line, host.spareNote))
         drafts[place].keptNames += host.refusedNames.map { (host.line, $0) }
         do throws(ControlError) {
-            let link = try WebLink.checked(host.link ?? "", under: state.rules)
+            let link = try WebLink.checked(host.link ?? "")
             if let link { set(link: link, line: host.line, at: place) }
         } catch {
             report.leaveOut(
@@ -328,8 +328,7 @@ extension EntryImport {
         if let holder = draft.holder, !draft.isDevice, !holder.isGuestOrHost {
             return "\(name.address) \(holder.phrase)"
         }
-        return state.rules.keepsEntriesWhole
-            ? nil : "further names need this version on every host; import again after the upgrade"
+        return nil
     }
 
     /// Handles a name that was altered on import: reports a change of domain, and keeps the

@@ -17,7 +17,7 @@ extension EntryOperations {
             try Self.checkSize(by: sample, await store.state)
         }
         let list = try HostList(addressesIn: request.text, columns: request.columns)
-        return try await editor.run(request, needs: .edit("address import")) {
+        return try await editor.run(request) {
             _, state throws(ControlError) in
             let plan = try EntryImport(list, into: state)
             let file = claims.files.networkFile

@@ -45,7 +45,7 @@ struct EntryOperations: Sendable {
     /// Adds an entry at the request's address, also if the guest there has just been destroyed.
     private func addNamed(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
         do {
-            return try await editor.run(request, needs: .edit("address add"), plan: Self.planAdd)
+            return try await editor.run(request, plan: Self.planAdd)
         } catch {
             let guest = await store.read { state in
                 (try? state.entryAddress(request.address, request.routingDomain))
@@ -109,7 +109,6 @@ struct EntryOperations: Sendable {
     /// servers are asked and devices are avoided.
     private func addNext(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
         try await store.catchUp()
-        try await store.require(.edit("address add"))
         let pool = try await store.pool(request.address, request.routingDomain)
         if let repeated = await store.read({ Self.repetition(of: request, in: pool, $0) }) {
             return try await editor.run(repeated, plan: Self.planAdd)
@@ -205,7 +204,7 @@ struct EntryOperations: Sendable {
     func set(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
         try request.refuseLiteralWords()
         let warning = request.newAddress == nil ? nil : await warning(beforeLeaving: request)
-        var answer = try await editor.run(request, needs: .edit("address set"), plan: Self.planSet)
+        var answer = try await editor.run(request, plan: Self.planSet)
         if let warning { answer.warnings.append(warning) }
         return request.newAddress == nil ? answer : await askingServers(about: answer, request)
     }
@@ -228,7 +227,7 @@ struct EntryOperations: Sendable {
     func remove(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
         let warning = await warning(beforeLeaving: request)
         var answer = try await editor.run(
-            request, needs: .edit("address remove"), plan: Self.planRemove)
+            request, plan: Self.planRemove)
         if let warning { answer.warnings.append(warning) }
         return answer
     }
@@ -247,7 +246,7 @@ struct EntryOperations: Sendable {
         let former = change.former.flatMap(state.editableEntry)
         // Written as it is, an entry would stop waiting for a record that leads elsewhere, or get
         // back a PTR record that was removed.
-        let isStored = state.rules.keepsEntryRecords && change.former.flatMap(state.ownEntry) != nil
+        let isStored = change.former.flatMap(state.ownEntry) != nil
         let isRepeat =
             (former?.name == nil || isStored) && change.new == former && request.name == nil
         let changes = isRepeat ? [] : [change, placeholder?.removal].compactMap(\.self)
@@ -344,7 +343,7 @@ extension ReplicatedState {
             }
         }
         entry.note = request.note ?? entry.note
-        if let link = request.link { entry.link = try WebLink.checked(link, under: rules) }
+        if let link = request.link { entry.link = try WebLink.checked(link) }
         try entry.changeAliases(by: request, in: self)
         return entry
     }

@@ -230,7 +230,7 @@ struct ImportPlacement {
     private mutating func consider(_ move: Move) {
         let entry = move.entry
         let mac = move.rows.lazy.compactMap(\.interfaceMAC).first
-        if mac != nil, mac == entry.mac, state.rules.guardsEntryMoves {
+        if mac != nil, mac == entry.mac {
             moves[move.target] = move
             return
         }
@@ -266,8 +266,7 @@ struct ImportPlacement {
         for move in doubtfulMoves {
             rows[move.target] = move.rows
             if objection(to: move, leaving: leaving) == nil {
-                let advice = move.advice(isBlocked: !state.rules.guardsEntryMoves)
-                report.add(advice, line: move.rows[0].line)
+                report.add(move.advice(isBlocked: false), line: move.rows[0].line)
             } else {
                 leaveOut(move.target, since: move.advice(isBlocked: true), endsWithCommand: true)
             }

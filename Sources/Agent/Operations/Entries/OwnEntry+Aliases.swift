@@ -22,7 +22,6 @@ extension OwnEntry {
         let isCleared = request.aliases == [] || request.name == ""
         aliases = isCleared ? [] : aliases.filter { $0 != name }
         guard let added = request.aliases, !added.isEmpty else { return }
-        try Feature.entryAliases.require(at: state.level)
         guard name != nil else {
             throw .invalid(
                 "the entry for \(address) has no name that an alias could lead to",

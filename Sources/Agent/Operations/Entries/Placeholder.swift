@@ -11,7 +11,7 @@ struct Placeholder {
 
     /// `nil` unless the entry at `address` is a placeholder for this device.
     init?(at address: ScopedAddress, for device: OwnEntry, in state: ReplicatedState) {
-        guard state.rules.guardsEntryMoves, let name = device.name,
+        guard let name = device.name,
             let entry = state.ownEntry(at: address), state.givenName(ofEntryAt: address) == nil,
             entry.mac == nil || device.mac == nil || entry.mac == device.mac
         else { return nil }

@@ -20,7 +20,7 @@ struct GuestEditOperations: Sendable {
     }
 
     func set(_ request: GuestSetRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, needs: .edit("guest set"), plan: Self.planSet)
+        try await editor.run(request, plan: Self.planSet)
     }
 
     private static func planSet(_ request: GuestSetRequest, _ state: ReplicatedState)
@@ -39,7 +39,7 @@ struct GuestEditOperations: Sendable {
         }
         try LiteralWords.refuse(
             request.aliases, as: "alias", clearing: clearing("--alias", request))
-        if let link = request.link { new.link = try WebLink.checked(link, under: state.rules) }
+        if let link = request.link { new.link = try WebLink.checked(link) }
         for alias in request.aliases {
             let text = try GivenName.checked(alias: alias)
             if !new.aliases.contains(text) { new.aliases.append(text) }
@@ -82,7 +82,7 @@ struct GuestEditOperations: Sendable {
     }
 
     func unset(_ request: GuestUnsetRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, needs: .edit("guest unset"), plan: Self.planUnset)
+        try await editor.run(request, plan: Self.planUnset)
     }
 
     private static func planUnset(_ request: GuestUnsetRequest, _ state: ReplicatedState)
@@ -127,7 +127,7 @@ struct GuestEditOperations: Sendable {
     func hide(_ request: GuestHideRequest) async throws(ControlError)
         -> GuestHideAnswer
     {
-        try await editor.run(request, needs: .hiding) { request, state throws(ControlError) in
+        try await editor.run(request) { request, state throws(ControlError) in
             try Self.plan(request, isHidden: true, state)
         }
     }
@@ -135,7 +135,7 @@ struct GuestEditOperations: Sendable {
     func unhide(_ request: GuestHideRequest) async throws(ControlError)
         -> GuestHideAnswer
     {
-        try await editor.run(request, needs: .hiding) { request, state throws(ControlError) in
+        try await editor.run(request) { request, state throws(ControlError) in
             try Self.plan(request, isHidden: false, state)
         }
     }
@@ -170,7 +170,7 @@ struct GuestEditOperations: Sendable {
     }
 
     func forget(_ request: ForgetRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, needs: .edit("guest forget"), plan: Self.planForget)
+        try await editor.run(request, plan: Self.planForget)
     }
 
     private static func planForget(_ request: ForgetRequest, _ state: ReplicatedState)
@@ -201,11 +201,6 @@ struct GuestEditOperations: Sendable {
             throw .conflict(
                 "\(host) is still a member of the pipam cluster",
                 remedy: "if it is gone for good, run pipamctl cluster remove \(host) first")
-        }
-        guard state.rules.forgetsFormerHosts else {
-            throw .unavailable(
-                "a member is too old to forget a host's guests",
-                remedy: "upgrade all hosts to 0.8.0")
         }
         let ids = state.guests.filter { $1.guest.node == host && (vmid ?? $0.vmid) == $0.vmid }.keys
         guard !ids.isEmpty else {

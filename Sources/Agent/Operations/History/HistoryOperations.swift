@@ -94,8 +94,6 @@ struct HistoryOperations: Sendable {
         var request = query
         request.isOwn = true
         request.waits = false
-        // Earlier versions refuse this field.
-        request.isBrief = false
         let call = HistoryAPI.list(request)
         for member in await others(cluster) where !answer.isComplete(for: query) {
             // Another member may have it. If none has, the answer lists the gap.

@@ -13,7 +13,7 @@ struct UndoOperations: Sendable {
     var routes: [Route] { [Route(HistoryAPI.undo, undo)] }
 
     func undo(_ request: UndoRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, needs: .edit("undo"), plan: Self.planUndo)
+        try await editor.run(request, plan: Self.planUndo)
     }
 
     private static func planUndo(_ request: UndoRequest, _ state: ReplicatedState)

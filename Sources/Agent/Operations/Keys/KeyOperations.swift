@@ -63,7 +63,7 @@ struct KeyOperations: Sendable {
     private func run(
         _ request: UpdateKeyRequest, plan: Editor.Plan<UpdateKeyRequest, UpdateKeyAnswer>
     ) async throws(ControlError) -> UpdateKeyAnswer {
-        var answer = try await editor.run(request, needs: .keys, plan: plan)
+        var answer = try await editor.run(request, plan: plan)
         guard let edit = answer.edit, edit.outcome == .done else { return answer }
         let late = await peers.awaitKeys().map {
             "\($0) did not confirm the change; it takes effect there when that host catches up"

@@ -21,7 +21,7 @@ extension UpdateKey {
             key.adapt(to: client, in: zones)
         }
         if let client = request.client {
-            key.allowsHashLabels = client == .dnsweaver && state.rules.grantsHashLabels
+            key.allowsHashLabels = client == .dnsweaver
         }
         if !request.zones.isEmpty {
             key.subtrees = try Self.subtrees(request.zones, in: zones)

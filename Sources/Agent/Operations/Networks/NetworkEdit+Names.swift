@@ -31,7 +31,7 @@ extension NetworkEdit {
         {
             let isAsked = request.decidesNames && old != nil || new.replacedPrefix != nil
             guard mapping.isPlain,
-                own == nil || isAsked && known.source != .section && state.rules.amendsNetworks
+                own == nil || isAsked && known.source != .section
             else { throw refusal(of: known, mappedBy: mapping) }
             if own != nil { new.replacedPrefix = new.replacedPrefix ?? pool.subnet }
         }
@@ -49,7 +49,7 @@ extension NetworkEdit {
             }
         } else {
             let grows = new.network.pool.overlaps(old) && new.network.prefix.contains(old.subnet)
-            guard grows, mapping?.isPlain == true, state.rules.amendsNetworks else { return }
+            guard grows, mapping?.isPlain == true else { return }
         }
         new.replacedPrefix = old.subnet
         if mapping != nil, !request.decidesNames { new.names = .unsaid }
@@ -84,12 +84,11 @@ extension NetworkEdit {
     {
         let section = known.source == .section ? [known.values(from: [.section]).sectionTitle] : []
         let rules = (mapping.ruleKeys + section).joined(separator: " and ")
-        let isEditable = rules.isEmpty && state.rules.amendsNetworks
         return .conflict(
             "\(known.network.prefix) is mapped to \(mapping.domain.undotted) in \(path)"
                 + (rules.isEmpty ? "" : ", with \(rules)"),
             remedy: "change networks in [mapping.\"\(mapping.domain.undotted)\"] there"
-                + (isEditable
+                + (rules.isEmpty
                     ? commandHint(", or run \(known.setCommand) with --domain or --no-names") : ""))
     }
 }

@@ -18,7 +18,6 @@ extension NetworkEdit {
             warnings.append(
                 "the same holds for \(Wording.count(names.count - warnings.count, "more name"))")
         }
-        guard state.rules.amendsNetworks else { return warnings }
         for (pool, domain) in losses.leftBehind.sorted(by: { $0.key < $1.key }) {
             let option = domain.map { "--domain \($0.undotted)" } ?? "--no-names"
             warnings.append(

@@ -41,7 +41,7 @@ struct NetworkEditOperations: Sendable {
         let network = request.prefix ?? request.network
         return try await newDomains.warning(about: request.domain, for: network) {
             () throws(ControlError) in
-            try await editor.run(request, needs: .addedNetworks(settingsPath: file.path)) {
+            try await editor.run(request) {
                 request, state throws(ControlError) in
                 let edit = NetworkEdit(request, in: state, file: file)
                 return try plan(change(edit), of: edit, as: outcome)

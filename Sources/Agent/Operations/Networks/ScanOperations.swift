@@ -21,7 +21,6 @@ struct ScanOperations: Sendable {
     ) async throws(ControlError) -> NetworkScanAnswer {
         let pool = try await store.pool(request.network, request.routingDomain)
         let range = try Self.step(from: request.from, in: pool)
-        try await store.require(.scanning)
         switch pool.routingDomain == .global ? await network.scan(range, pool) : .noAddress {
         case .answers(let devices, let sender):
             let found = await answer(devices, from: sender, in: range, of: pool)

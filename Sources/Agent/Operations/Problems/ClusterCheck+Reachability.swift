@@ -30,11 +30,12 @@ extension ClusterCheck {
         let failures = [PageFailure.problem(web)].compactMap(\.self)
         // Only versions that narrow the page from the start turn it on in the shared file.
         guard !loaded.isPageShared, let view = cluster?.start.view else { return failures }
-        let firstLevel = view.firstLevel ?? Level.v010
+        let accessListLevel = 5
+        let firstLevel = view.firstLevel ?? 0
         let listenIP =
             web.address == nil && firstLevel < Level.v090 ? try? PVEProxySettings.listenIP() : nil
         let followsList =
-            web.followsAccessList == nil && firstLevel < Level.v050
+            web.followsAccessList == nil && firstLevel < accessListLevel
             && (try? PVEProxySettings.current())?.access.isRestrictive == true
         guard listenIP != nil || followsList else { return failures }
         return failures + [

@@ -98,7 +98,12 @@ struct ClusterCheck: Sendable {
             return .logNotWritable(in: cluster.configuration.dataDirectory, error: reason)
         }
         if let problem = cluster.listeningProblem.withLock({ $0 }) { return problem }
-        guard await store.lead.leader == nil else { return nil }
+        let hasLeader = await store.lead.leader != nil
+        let older = facts.holdingUpPause(besides: cluster.identity.node)
+        guard older.isEmpty else {
+            return .upgradeUnfinished(waitingFor: older, hasLeader: hasLeader)
+        }
+        guard !hasLeader else { return nil }
         if let reason = cluster.obstacle {
             return .joinRefused(
                 reason: reason, CertificateIssuer(cluster.configuration),
@@ -174,7 +179,7 @@ extension ClusterFacts {
         if list.count(where: { $0.successor == nil }) == 2 {
             problems.append(.twoHosts)
         }
-        if Set(list.map(\.level)).count > 1 {
+        if !isPaused, Set(list.map(\.level)).count > 1 {
             problems.append(.versionsDiffer(level: Int(level)))
         }
         return problems

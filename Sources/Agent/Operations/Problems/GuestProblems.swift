@@ -21,7 +21,6 @@ struct NamelessGuests: Sendable {
         file: NetworkFile = NetworkFile()
     ) {
         var groups: [Namelessness.Cause: [GuestID]] = [:]
-        var waiting: [GuestID] = []
         var displaced = Set<GuestID>()
         var untrusted: [GuestID: ShellCommand] = [:]
         var ofNamed: [Problem] = []
@@ -38,9 +37,7 @@ struct NamelessGuests: Sendable {
                 ofNamed += [Problem(named: entry.guest, in: state, &validator)].compactMap(\.self)
                 continue
             }
-            if nameless.cause != .chosen, state.isNamedAfterUpgrade(id) {
-                waiting.append(id)
-            } else if let network = nameless.network {
+            if let network = nameless.network {
                 unmapped.add(id, in: network)
             } else {
                 groups[nameless.cause, default: []].append(id)
@@ -49,7 +46,6 @@ struct NamelessGuests: Sendable {
                 if case .discoveryName = nameless.reason { discovery.insert(id) }
             }
         }
-        if !waiting.isEmpty { notices.append(.awaitingUpgrade(waiting.sorted())) }
         let domains = Set(state.settings.naming.mappings.map(\.domain))
         if domains.count == 1 { count.domain = domains.first.map(\.undotted) }
         count.leftOut = groups[.chosen]?.count ?? 0

@@ -30,12 +30,12 @@ struct MuteOperations: Sendable {
 
     func mute(_ request: MuteRequest) async throws(ControlError) -> EditAnswer {
         try await editor.run(
-            request, needs: .muting, plan: try await plan(request.code, isMuting: true).edit)
+            request, plan: try await plan(request.code, isMuting: true).edit)
     }
 
     func unmute(_ request: MuteRequest) async throws(ControlError) -> EditAnswer {
         try await editor.run(
-            request, needs: .muting, plan: try await plan(request.code, isMuting: false).edit)
+            request, plan: try await plan(request.code, isMuting: false).edit)
     }
 
     private func plan(_ name: String, isMuting: Bool) async throws(ControlError) -> MutePlan {

@@ -30,12 +30,6 @@ struct NamelessGuest {
     /// The notice that says why the guest has no name; `nil` if that is intended or it is booting.
     var notice: Problem? {
         guard let code = nameless.cause.code else { return nil }
-        guard !state.isNamedAfterUpgrade(guest.id) else {
-            let lack = "no name until every host is upgraded"
-            return Problem(
-                .guestNameWithheld, .guest(vmid), "\(guest.label) has \(lack)", message: lack,
-                remedies: [.upgradeHosts, .hide(vmid)])
-        }
         return Problem(
             code, .guest(vmid), "\(guest.label) has no name: \(reason)",
             message: "\(nameless.reason)", remedies: remedies())

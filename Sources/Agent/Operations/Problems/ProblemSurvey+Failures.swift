@@ -1,5 +1,6 @@
 import AgentStatus
 import ClusterMembership
+import ClusterState
 import Consensus
 import Problems
 import StateStorage
@@ -26,7 +27,8 @@ extension ProblemSurvey {
     /// What this node lacks now. A problem of its own says so, unless it is the lead.
     private func lacking() async -> Set<OngoingFailures.Work.Need> {
         let lead = await store.lead
-        let isExcluded = await store.stateStore.obstacle != nil
+        let isPaused = await store.read(\.isPaused)
+        let isExcluded = await store.stateStore.obstacle != nil || isPaused
         var lacking: Set<OngoingFailures.Work.Need> = []
         if isExcluded || lead.leader == nil { lacking.insert(.quorum) }
         if isExcluded || !lead.isOurs { lacking.insert(.lead) }

@@ -287,17 +287,10 @@ package struct ProblemSurvey: Sendable {
 extension StatusAnswer {
     /// Of the leader's answer, the problems that other hosts cannot find by themselves.
     func problemsKnownToLeader(named leader: String) -> [Problem] {
-        guard let notices else {
-            // Before 0.3.0 problems had no codes, but the providers have their states.
-            return providers.filter {
-                ![.inStep, .behind, .paused].contains($0.state) || $0.conflicts > 0
-            }
-            .map { .providerNeedsAttention($0.name, leader: leader) }
-        }
         let unknown = problems.filter { Problem($0) == nil }.map {
             Problem(unknown: $0, of: leader)
         }
-        let all = problems.filter { $0.isMuted != true } + notices + (muted ?? [])
+        let all = problems.filter { $0.isMuted != true } + (notices ?? []) + (muted ?? [])
         return all.compactMap { Problem($0) }.filter(\.code.isKnownToLeader) + unknown
     }
 }

@@ -9,8 +9,7 @@ struct SplitNetworks {
     let file: NetworkFile
 
     var notices: [Problem] {
-        guard state.rules.amendsNetworks,
-            state.givenSettings.addedNetworks.contains(where: { $0.names != .unsaid })
+        guard state.givenSettings.addedNetworks.contains(where: { $0.names != .unsaid })
         else { return [] }
         var guests: [DualStack: [GuestID]] = [:]
         for (id, entry) in state.guests

@@ -75,8 +75,8 @@ struct NamingAdvice {
         let prefix = (known?.network ?? found).prefix
         let proposed = (known?.writtenDomain ?? state.mainDomain).map(\.undotted)
         let domain = proposed ?? "DOMAIN"
-        let canAmend = state.rules.amendsNetworks && known?.command?.network.isAmendment != false
-        guard state.rules.addsNetworks, known == nil || known?.source == .command || canAmend else {
+        let canAmend = known?.command?.network.isAmendment != false
+        guard known == nil || known?.source == .command || canAmend else {
             remedies = [
                 """
                 in \(file.path), add \"\(prefix)\" to networks in [mapping.\"\(domain)\"] to name \

@@ -20,12 +20,7 @@ extension ProviderForecast {
         let isDNS = state.settings.providers[report.provider] != nil
         server = report.server
         address = state.settings.providerAddresses[report.provider] ?? ""
-        // Below level 8, a reverse zone counts as listed only by its own name.
-        let reverse = report.zones.compactMap { DomainName($0.zone) }.filter(\.isReverse)
-        let named = state.rules.nestsListedReverseZones ? [] : reverse.map(\.undotted)
-        proposedZones = report.proposedZones.map { list in
-            list + named.filter { !list.contains($0) }
-        }
+        proposedZones = report.proposedZones
         unlistedDomains = UnlistedDomain.all(at: report.provider, in: state).map(\.domain.undotted)
         readOnlyZones = ReadOnlyZones(outcome, in: state)
         missingFields = outcome.missingFields

@@ -131,7 +131,7 @@ struct ProviderListOperations: Sendable {
                 member, ProviderAPI.list(query),
                 within: query.probes ? Self.probeTimeout : Self.timeout)?.providers
         } catch {
-            part.silence = member.level < Level.v080 ? "it runs an earlier version" : error.problem
+            part.silence = error.problem
         }
         return part
     }

@@ -30,7 +30,7 @@ extension ProviderOperations {
                 remedy: all.isEmpty
                     ? "the configuration names none" : "known: \(all.joined(separator: ", "))")
         }
-        if !request.dryRun { try await store.require(.forgettingProviders) }
+        if !request.dryRun { try await store.awaitUpgrade() }
         var cleaning = Cleaning(request)
         if !request.forget {
             await cleaning.clean(try reconciler(for: name, ledger, cluster, interim: interim))

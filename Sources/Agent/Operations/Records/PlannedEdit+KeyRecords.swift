@@ -12,7 +12,6 @@ extension PlannedEdit<RecordChangeAnswer> {
         _ request: RecordRemoveRequest, of keyName: String, nowSeconds: UInt64,
         _ state: ReplicatedState
     ) throws(ControlError) {
-        try Feature.keyRecords.require(at: state.level)
         guard state.updateKeys[keyName] != nil else {
             throw ControlError(Refusal.unknownKey(name: keyName))
         }
@@ -100,7 +99,6 @@ extension KeyedRemoval {
     {
         var removals: [String: Self] = [:]
         for item in items {
-            try Feature.keyRecords.require(at: state.level)
             let words = item.split(separator: " ", maxSplits: 3).map(String.init)
             let name = words.count == 4 ? DomainName(words[1]) : nil
             let sets = name.map { state.zones.provisioned.keyed.sets(at: $0, of: words[0]) } ?? []

@@ -42,7 +42,7 @@ struct RecordName {
                 "\(name) is in none of the zones", remedy: Self.remedy(for: name, state))
         }
         let isAround = { (zone: DomainName) in
-            state.rules.separatesZones && state.zones.apex(of: zone) == zone
+            state.zones.apex(of: zone) == zone
                 && apex.isAtOrBelow(zone)
         }
         guard base.map({ $0 == apex || isAround($0) }) ?? true else {

@@ -52,7 +52,7 @@ struct ResolverEditOperations: Sendable {
         _ request: some EditRequest, _ edit: ResolverEdit,
         complete: @escaping @Sendable (inout EditAnswer, ReplicatedState) -> Void
     ) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, needs: .watchingResolvers) { _, state throws(ControlError) in
+        try await editor.run(request) { _, state throws(ControlError) in
             try PlannedEdit(.resolver(edit), in: state, complete: complete)
         }
     }

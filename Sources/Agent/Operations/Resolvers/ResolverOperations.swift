@@ -37,9 +37,7 @@ struct ResolverOperations: Sendable {
         let domains =
             [state.mainDomain].compactMap(\.self) + state.settings.naming.mappings.map(\.domain)
         answer.domains = domains.filter { seen.insert($0).inserted }.map(\.description)
-        if Feature.watchingResolvers.isAvailable(at: state.level) {
-            answer.watched = state.resolvers.all.map { "\($0.endpoint)" }
-        }
+        answer.watched = state.resolvers.all.map { "\($0.endpoint)" }
         let foreign = await providers.foreignNames()
         answer.foreignNames = foreign.isEmpty ? nil : foreign
         return answer

@@ -29,8 +29,6 @@ extension SetupPreview {
             trial = applying(
                 .settleSettings(version: removals.version, isApproved: true), to: trial)
         }
-        isBraked =
-            !state.rules.chargesOwnRemovals && state.zones.held.isEmpty && !trial.zones.held.isEmpty
         if let (former, new) = change.renaming {
             var remains = FormerDomain(former, in: trial)
             remains.earlierRedirection = earlier?.presentations.first

@@ -138,21 +138,23 @@ package struct EventFeed: Sendable {
         case .claim(let request):
             [("\(request.holder) asked for an address of \(request.pool)", nil)]
         case .settleClaim(let settlement):
-            [
-                (
-                    "\(settlement.key) \(settlement.action == .confirm ? "confirmed" : "gave up")"
-                        + " its address of \(settlement.pool)", nil
-                )
-            ]
+            [(sentence(settlement), nil)]
         case .editRecords, .stageRecords, .importZone, .removeZone, .reverseZone, .signZone,
             .publishZone, .unsignZone, .settleTransfers:
             [(body.zoneText, nil)]
         case .hideGuest(let hiding):
             [(hiding.isHidden ? "guest hidden" : "guest shown again", hiding.guest.vmid)]
         case .restoreState, .stageBackup: [("a part of a backup restored", nil)]
+        case .adopt(.request): [("a host asked for the leader's state", nil)]
+        case .adopt(.finish): [("every host has the leader's state", nil)]
         case .restoreBackup: [("a backup restored", nil)]
         case .turnClockBack: [("the cluster's time set back", nil)]
         }
+    }
+
+    private static func sentence(_ settlement: ClaimSettlement) -> String {
+        let verb = settlement.action == .confirm ? "confirmed" : "gave up"
+        return "\(settlement.key) \(verb) its address of \(settlement.pool)"
     }
 
     private static func sentences(_ edit: Edit) -> [(String, guest: UInt32?)] {

@@ -59,7 +59,6 @@ package struct StatusOperations: Sendable {
             return await survey.store.read { state in
                 state.resolvers.all.isEmpty && !state.resolvers.isStepDismissed
                     && state.settings.providers.isEmpty
-                    && Feature.watchingResolvers.isAvailable(at: state.level)
             }
         }
     }

@@ -57,15 +57,15 @@ struct ImportPlan: Sendable {
         let isBroken = remarks.contains { $0.severity == .error }
         let changes = isBroken ? [:] : state.difference(of: own, in: apex)
         let scope = ZoneAudit.Scope(
-            zone: state.rules.separatesZones ? apex : nil, newApex: isNew ? apex : nil)
+            zone: apex, newApex: isNew ? apex : nil)
         review = StaticReview(changes, in: apex, scope: scope, state)
         let made = isNew && file.isList ? StaticZone() : nil
         let keepsZone = isConfigured || request.merge && !isNew
-        let zone = keepsZone ? nil : (file.zone ?? made).map(state.rules.readable)
+        let zone = keepsZone ? nil : file.zone ?? made
         self.zone = zone == state.zones.statics.zones[apex] ? nil : zone
         let isPlain = self.zone == nil && leases?.steps.isEmpty ?? true
         edit = isPlain ? Self.edit(review.changes, in: apex, request, state) : nil
-        laterSerial = state.rules.keepsHistory ? file.serial(laterThanIn: state.zones) : nil
+        laterSerial = file.serial(laterThanIn: state.zones)
         let isRefused = isBroken || !review.errors.isEmpty
         outcome = isRefused ? .refused : review.isEmpty && isPlain ? .unchanged : nil
     }

@@ -21,14 +21,12 @@ struct ImportSelection {
         // An export has placeholders, which pipam derives.
         sets = file.sets.filter { !$0.value.isPlaceholder }
         if !file.secondNames.lines.isEmpty { addSecondNames(file, request, state) }
-        if state.rules.separatesZones { leaveOutInnerZones(file, state) }
+        leaveOutInnerZones(file, state)
         leaveOutSigners(file, state)
         leaveOutRedirected(file)
         leaveOutAlias(file)
-        if state.rules.sharesNames {
-            leaveOutGuests(file, state)
-            leaveOutHosts(file, state)
-        }
+        leaveOutGuests(file, state)
+        leaveOutHosts(file, state)
     }
 
     /// Adds the operator's present records of the zone, so that the import removes none. Where a
@@ -66,7 +64,6 @@ struct ImportSelection {
             try leaveOutLeasesOfKeys(leases, file, state)
             return nil
         }
-        try Feature.keyRecords.require(at: state.level)
         let handover: ImportedLeases.Handover
         do { handover = try leases.handover(to: key) } catch { throw ControlError(error) }
         if leases.byName.isEmpty {

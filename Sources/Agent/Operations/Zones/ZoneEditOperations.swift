@@ -106,7 +106,7 @@ struct ZoneEditOperations: Sendable {
         }
         let changes = sets.reduce(into: ZoneAudit.Changes()) { $0[$1.key] = .some(nil) }
         let scope = ZoneAudit.Scope(
-            zone: state.rules.separatesZones ? apex : nil,
+            zone: apex,
             formerApex: state.zones.isStaticZone(apex) ? apex : nil)
         let removal = ZoneRemoval(
             apex, withRecords: request.withRecords || request.dryRun, base: state.staticVersion)
@@ -117,7 +117,7 @@ struct ZoneEditOperations: Sendable {
     }
 
     func undo(_ request: ZoneUndoRequest) async throws(ControlError) -> RecordChangeAnswer {
-        try await editor.run(request, needs: .zoneUndo, plan: Self.planUndo)
+        try await editor.run(request, plan: Self.planUndo)
     }
 
     private static func planUndo(_ request: ZoneUndoRequest, _ state: ReplicatedState)
@@ -129,7 +129,7 @@ struct ZoneEditOperations: Sendable {
             throw ControlError(Refusal.nothingToUndo(apex))
         }
         // The request is repeated, or asks to redo what was not undone.
-        if state.rules.marksUndoing, plan.isRedo != request.redo {
+        if plan.isRedo != request.redo {
             let reason =
                 !request.redo
                 ? "the last change of \(apex) is undone already; --redo brings it back"

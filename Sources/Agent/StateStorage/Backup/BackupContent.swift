@@ -1,5 +1,6 @@
 package import ClusterState
 import Inventory
+import Migration
 import Records
 
 /// The content of a backup: the replicated state, and the secrets that its sealed parts need.
@@ -28,7 +29,7 @@ package struct BackupContent: Sendable {
             octets += (0..<8).map { UInt8(truncatingIfNeeded: secret.id >> (56 - 8 * UInt64($0))) }
             octets += secret.forBackup
         }
-        var copy = state
+        var copy = Migration.finished(state)
         copy.trimForBackup()
         return octets + copy.snapshot()
     }
@@ -48,6 +49,6 @@ package struct BackupContent: Sendable {
             let id = entry.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
             return try ClusterSecret(id: id, octets: Array(entry.dropFirst(8)))
         }
-        state = try ReplicatedState(snapshot: Array(octets[start...]))
+        state = try Migration.state(inBackup: Array(octets[start...]))
     }
 }

@@ -71,6 +71,7 @@ extension AppliedStep {
         case .reportGone: "guest destroyed"
         case .advance: "time passed"
         case .turnClockBack: "clock set back"
+        case .adopt: "upgrade finished"
         case .raiseLevel(let level): "level \(level) reached"
         case .signZone: "key replaced"
         case .recordWrites, .markPending, .recordGuests, .markGuestsPending, .keepMarks,
@@ -141,7 +142,7 @@ extension AppliedStep {
             .keyed, .stageRecords, .publishZone,
             .keepSecret, .shareSecret, .markGuestsPending, .recordGuests, .keepMarks,
             .forgetProvider,
-            .reportLinks, .reportDevices, .reportResolver, .provisionRecord, .stageBackup:
+            .reportLinks, .reportDevices, .reportResolver, .provisionRecord, .stageBackup, .adopt:
             []
         }
     }

@@ -72,7 +72,7 @@ package struct ReconcilerLoop: Sendable {
                 await signal.wait(until: clock.now + schedule.driftCheck)
                 continue
             }
-            guard await !stateStore.read({ $0.isPublishingPaused }) else {
+            guard await !stateStore.read({ $0.isPublishingPaused || $0.isPaused }) else {
                 nextPoll = clock.now + schedule.retryDelay
                 nextCheck = max(nextCheck, nextPoll)
                 last = clock.now..<clock.now

@@ -111,8 +111,7 @@ extension RecordReconciler {
         let isFormer = keys.contains { work.formerDomains.successor(of: $0.owner) != nil }
         context.wantedInZone = await stateStore.read { [sets = others + desired.values] state in
             guard !isFormer else { return state.guests.count }
-            let exemptsKeys = state.rules.brakesNoKeys
-            return Set(sets.filter { !(exemptsKeys && state.zones.isKeyed($0)) }.map(\.hostName))
+            return Set(sets.filter { !state.zones.isKeyed($0) }.map(\.hostName))
                 .count
         }
         return planner.plan(context).limited(to: request)

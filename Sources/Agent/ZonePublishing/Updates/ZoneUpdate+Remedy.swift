@@ -24,10 +24,7 @@ extension ZoneUpdate {
         var renewed = key
         renewed.allowsHashLabels = !key.apexPrefixes.isEmpty
         if renewed != key, objection(with: renewed, in: state) == nil {
-            let allow: Remedy =
-                "allow this with: `pipamctl key set \(key.name) --add --for \(key.client)`"
-            return state.rules.grantsHashLabels
-                ? allow : allow.prefixed("upgrade every member, then ")
+            return "allow this with: `pipamctl key set \(key.name) --add --for \(key.client)`"
         }
         let wider = widening(key, in: state)
         guard wider != key, objection(with: wider, in: state) == nil else {

@@ -12,7 +12,7 @@ struct Applier {
         /// A snapshot is needed before the next one would be due.
         case snapshot
         /// The host is about to stop. A snapshot now makes the next start faster. The stream ends
-        /// when the snapshot is on the disk, or when none is worth writing.
+        /// when the snapshot is on the disk, or at once if the last one is up to date.
         case lastSnapshot(AsyncStream<Void>.Continuation)
         /// All entries that were known to be committed when the log was opened have been passed on.
         case restored
@@ -56,6 +56,7 @@ struct Applier {
         var octets = 0
         /// How long the state machine took to apply these entries.
         var cost = Duration.zero
+        var isSnapshotWanted = false
 
         /// The last snapshot does not know all members. A replica ignores a snapshot without
         /// itself, so a member that joined since then needs a new one.
@@ -65,7 +66,6 @@ struct Applier {
     }
 
     mutating func run(_ work: Work) async throws {
-        var isWanted = false
         switch work {
         case .restore(let descriptor):
             if descriptor.index > applied { try await restore(descriptor) }
@@ -74,28 +74,33 @@ struct Applier {
                 known: descriptor.configuration)
         case .apply(let entries): try await apply(entries)
         case .reconsider: break
-        case .snapshot: isWanted = progress.entries > 0
+        case .snapshot: progress.isSnapshotWanted = progress.entries > 0
         case .lastSnapshot(let continuation):
             waiting.append(continuation)
-            // No snapshot if the next start applies these entries again quickly.
-            if progress.cost < settings.snapshotCost / 10 { resumeWaiting() }
+            if progress.entries == 0 { resumeWaiting() }
         case .restored:
             isRestored = true
             settings.restored()
         }
         let isDue =
-            isWanted || !waiting.isEmpty || progress.entries >= settings.snapshotEntries
+            progress.isSnapshotWanted || !waiting.isEmpty
+            || progress.entries >= settings.snapshotEntries
             || progress.octets >= settings.snapshotOctets || progress.leavesMembersOut
             || progress.cost >= max(settings.snapshotCost, writing.lastDuration * 2)
             || outlet.snapshotProblem != nil && .now >= nextRetry
         // A log that is opened again passes on entries that the state machine already has.
         if isDue, isRestored, progress.position.index == applied, writing.begin() {
-            try await beginSnapshot()
+            guard let capture = try await machine.capture() else {
+                writing.end()
+                return resumeWaiting()
+            }
+            try beginSnapshot(capture)
             nextRetry = .now + Self.retryPause
             progress.known = progress.configuration
             progress.entries = 0
             progress.octets = 0
             progress.cost = .zero
+            progress.isSnapshotWanted = false
         }
     }
 
@@ -109,7 +114,7 @@ struct Applier {
         let new = Array(entries.drop { $0.index <= applied })
         if let last = new.last {
             let start = ContinuousClock.now
-            try await machine.apply(new)
+            if try await machine.apply(new) == .now { progress.isSnapshotWanted = true }
             progress.cost += .now - start
             applied = last.index
         }
@@ -142,8 +147,7 @@ struct Applier {
     }
 
     /// Starts to write the present state on another thread; entries are applied meanwhile.
-    private mutating func beginSnapshot() async throws {
-        let capture = try await machine.capture()
+    private mutating func beginSnapshot(_ capture: SnapshotCapture) throws {
         precondition(
             capture.appliedIndex == progress.position.index,
             "a capture at \(capture.appliedIndex), applied is \(progress.position.index)")

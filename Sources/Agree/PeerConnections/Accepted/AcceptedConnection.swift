@@ -250,8 +250,8 @@ final class AcceptedConnection: ChannelInboundHandler {
 
     /// Why the peer's hello must be refused; `nil` if it is acceptable.
     private func objection(to hello: Hello) -> (ConnectionRefusal, String)? {
-        if !hello.versions.overlaps(Hello.versions) {
-            return (.version, "it speaks versions \(hello.versions)")
+        if let reason = hello.objectionToVersion(isAgent: hello.purpose != .request) {
+            return (.version, reason)
         }
         if hello.cluster != hub.settings.cluster {
             return (.cluster, "it belongs to cluster \(hello.cluster)")

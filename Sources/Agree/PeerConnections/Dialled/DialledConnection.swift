@@ -217,9 +217,7 @@ final class DialledConnection: ChannelInboundHandler {
 
     /// Why the peer's welcome must be refused; `nil` if it is acceptable.
     private func objection(to welcome: Hello) -> (ConnectionRefusal, String)? {
-        if !welcome.versions.overlaps(hello.versions) {
-            return (.version, "it speaks versions \(welcome.versions)")
-        }
+        if let reason = welcome.objectionToVersion(isAgent: true) { return (.version, reason) }
         if welcome.cluster != hello.cluster {
             return (.cluster, "it belongs to cluster \(welcome.cluster)")
         }

@@ -26,8 +26,18 @@ struct Hello: Hashable {
     let replica: ReplicaID?
     /// A number that grows with each start of the sender's agent.
     let incarnation: UInt64
-    /// The numbers of its recent starts; none from a node before 0.8.0.
-    var recentIncarnations: [UInt64] = []
+    /// The numbers of its recent starts. `nil` from an agent before 0.8.0, and from `pipam reset`
+    /// of 0.8.0.
+    var recentIncarnations: [UInt64]? = []
+
+    /// Why the sender is refused for its version; `nil` if it is not.
+    ///
+    /// - Parameter isAgent: whether the sender is certainly an agent.
+    func objectionToVersion(isAgent: Bool) -> String? {
+        guard versions.overlaps(Self.versions) else { return "it speaks versions \(versions)" }
+        guard isAgent, recentIncarnations == nil else { return nil }
+        return "a version before 0.8.0 cannot work with 0.9.0 or later; upgrade the older host"
+    }
 
     /// Encodes the hello as a frame's content.
     func encoded() -> [UInt8] {
@@ -39,7 +49,7 @@ struct Hello: Hashable {
         writer.put(identity)
         writer.put(replica?.number ?? 0)
         writer.put(incarnation)
-        guard !recentIncarnations.isEmpty else { return writer.octets }
+        guard let recentIncarnations else { return writer.octets }
         writer.put(UInt32(recentIncarnations.count))
         for number in recentIncarnations { writer.put(number) }
         return writer.octets
@@ -59,7 +69,7 @@ extension Hello {
         self.init(
             versions: oldest...newest, purpose: purpose, cluster: cluster, identity: identity,
             replica: ReplicaID(replica), incarnation: incarnation)
-        recentIncarnations = (try? reader.numbers()) ?? []
+        recentIncarnations = try? reader.numbers()
     }
 
     /// Decodes a text field; `nil` if it is too long, or is not printable ASCII without spaces. The

@@ -42,10 +42,9 @@ extension HeardAddressValidator {
     package func isLeasedToOther(_ address: IPAddress, on nic: GuestInterface, than guest: Guest)
         -> Bool
     {
-        rules.weighsEvidence
-            && others(than: guest, at: address, on: nic).map(\.guest).contains { other in
-                other.runState == .running && other.interfaces.contains { $0.isLeased(address) }
-            }
+        others(than: guest, at: address, on: nic).map(\.guest).contains { other in
+            other.runState == .running && other.interfaces.contains { $0.isLeased(address) }
+        }
     }
 
     /// Whether a container's address may have come from a DHCP server. That is ruled out while
@@ -57,7 +56,7 @@ extension HeardAddressValidator {
         _ address: IPAddress, on nic: GuestInterface, to guest: Guest, isNew: Bool
     ) -> Bool {
         others(than: guest, at: address, on: nic).allSatisfy {
-            isNew ? $0.guest.runState == .stopped : $0.presence(by: rules) == .stopped
+            isNew ? $0.guest.runState == .stopped : $0.presence == .stopped
         }
     }
 

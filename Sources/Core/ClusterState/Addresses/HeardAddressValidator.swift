@@ -46,8 +46,6 @@ package struct HeardAddressValidator {
         self.state = state
     }
 
-    package var rules: DerivationRules { state.rules }
-
     /// Reserves an address for a NIC, so that this validator refuses it to other guests. This
     /// covers the time until the guest's report is applied to the state.
     package mutating func give(_ address: IPAddress, to interface: GuestInterface, of guest: Guest)
@@ -73,10 +71,7 @@ package struct HeardAddressValidator {
         if let tag = heard.tag, !carries(tag, interface, guest) { return .vlanNotCarried(tag) }
         let prefix = prefixStatus(of: heard.address, on: interface, of: guest)
         if let objection = objection(to: heard, on: interface, in: prefix) { return objection }
-        let mayBeUnmapped =
-            heard.address.isIPv4
-            ? rules.weighsEvidence
-            : rules.endsAddresses && state.settings.naming.mayInherit(heard.address)
+        let mayBeUnmapped = heard.address.isIPv4 || state.settings.naming.mayInherit(heard.address)
         guard mayBeUnmapped || isMapped(heard.address, on: interface) else { return .unmapped }
         if let held = holder(against: heard, on: interface, of: guest) { return held }
         if !heard.hasStrongEvidence, !hasAnswered, isShared(heard.address, on: interface, of: guest)
@@ -134,7 +129,7 @@ package struct HeardAddressValidator {
         let known = network(of: heard.address, on: interface)?.network.prefix.prefixLength
         let found = InterfaceAddress(
             heard.address, prefixLength: heard.prefixLength ?? known ?? usual)
-        guard rules.weighsEvidence, found.map(AddressClass.isNetworkOrBroadcast) == true,
+        guard found.map(AddressClass.isNetworkOrBroadcast) == true,
             (heard.prefixLength ?? prefixLength(of: heard.address, on: interface)) == nil
         else { return found }
         return InterfaceAddress(heard.address, prefixLength: 32)
@@ -215,7 +210,7 @@ extension ReplicatedState {
     /// Whether hosts may capture frames on a guest's ports. They may not if the guest is ignored,
     /// hidden or excluded by the guest filter.
     package func mayListen(to vmid: UInt32) -> Bool {
-        guard rules.hearsGuests, let entry = guest(numbered: vmid) else { return false }
+        guard let entry = guest(numbered: vmid) else { return false }
         return entry.hiding == nil && !entry.guest.settings.isIgnored
             && settings.naming.filter.objection(to: entry.guest) == nil
     }

@@ -70,7 +70,7 @@ extension HeardAddressValidator {
 
     /// The addresses that a NIC has only replied for, on its port or to a scan.
     package func replies(on interface: GuestInterface) -> [HeardAddress] {
-        let table = rules.keepsSightings ? state.behindGuests : state.devices
+        let table = state.behindGuests
         let scanned = Set(interface.mac.map(table.addresses(of:)) ?? []).sorted().flatMap(table.at)
             .filter { device in
                 device.mac == interface.mac && device.isReply

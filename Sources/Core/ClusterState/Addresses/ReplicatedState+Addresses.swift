@@ -41,7 +41,7 @@ extension ReplicatedState {
     package func innerNumbers(
         of pool: ClaimPool, choosingIn ranges: [ClosedRange<UInt128>] = []
     ) -> [ClosedRange<UInt128>] {
-        guard rules.sparesInnerNetworks else { return [] }
+        guard rules.replay.tiesClaimsToGuests else { return [] }
         let inner = declaredNetworks(overlapping: pool).filter {
             !$0.isAmendment && $0.prefix.prefixLength > pool.subnet.prefixLength
         }
@@ -63,7 +63,7 @@ extension ReplicatedState {
     mutating func settleAddresses() {
         let touched = guestAddresses.touched.union(claimTable.touched)
         defer { forgetTouchedAddresses() }
-        guard rules.sharesAddressTable else { return }
+        guard rules.replay.sharesAddressTable else { return }
         for address in touched {
             let claim = claimTable.claim(on: address)
             if let claim, following(claim) != claim { claimTable.put(following(claim)) }
@@ -94,7 +94,7 @@ extension ReplicatedState {
 
     /// Reserves the PTR record of every claimed address for the MAC addresses it is claimed for.
     mutating func keepAllPointers() {
-        guard rules.sharesAddressTable else { return }
+        guard rules.replay.sharesAddressTable else { return }
         for claim in claimTable.claims.values {
             let address = claim.scopedAddress
             zones.keepPointer(of: address, for: macAddresses(keeping: address))

@@ -144,7 +144,6 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     mutating func apply(_ step: AllocationStep) -> Outcome {
-        guard rules.allocatesOutside else { return .refused(.levelUnsupported(.level(Level.v010))) }
         switch step {
         case .begin(let allocation): return begin(allocation)
         case .keep(let number, let made, let request):

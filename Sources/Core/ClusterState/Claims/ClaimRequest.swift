@@ -8,7 +8,7 @@ package enum ClaimKey: Hashable, Sendable {
     case token(String)
     /// A token private to one Proxmox user. Others may use the same text, and never see this key.
     case owned(String, by: String)
-    /// Whoever knows this text, whichever user that is. From level 4 on.
+    /// Whoever knows this text, whichever user that is.
     case id(String)
 
     /// The longest token that is accepted, in bytes.
@@ -105,7 +105,7 @@ package struct ClaimRequest: Hashable, Sendable {
     /// The claim is confirmed while a guest shows the address, and ends `Claim.afterGuestSeconds`
     /// after the last one.
     package let followsGuest: Bool
-    /// The guest that the claim is for; `nil` for any. From level 4 on, as are those below.
+    /// The guest that the claim is for; `nil` for any.
     package var guest: ClaimedGuest?
     /// The VMID of a guest whose address the claim may have: its caller may change that guest's
     /// network.
@@ -158,8 +158,7 @@ package struct ClaimSettlement: Hashable, Sendable {
         case confirm
         /// The claim ends.
         case release
-        /// Ends the claim without remembering it: its client never got the address. From level 4
-        /// on.
+        /// Ends the claim without remembering it: its client never got the address.
         case withdraw
     }
 

@@ -116,7 +116,7 @@ extension ReplicatedState {
     func own(for request: ClaimRequest) -> Choice? {
         guard let mac = request.key.mac else { return nil }
         let guests = (guestsByMAC[mac] ?? []).filter {
-            !rules.sharesAddressTable || self.guests[$0]?.goneAtSeconds == nil
+            !rules.replay.sharesAddressTable || self.guests[$0]?.goneAtSeconds == nil
         }
         let addresses = guests.sorted().flatMap { id in
             (self.guests[id]?.guest.interfaces ?? []).filter {
@@ -127,15 +127,15 @@ extension ReplicatedState {
         return usable.min().map(Choice.success)
     }
 
-    /// Numbers that the request never gets: what it excludes, and the addresses of hosts. Before
-    /// level 3 also those of name servers, and what the settings exclude.
+    /// Numbers that the request never gets: what it excludes, and the addresses of hosts. Without
+    /// the address table also those of name servers, and what the settings exclude.
     private func excluded(for request: ClaimRequest) -> [ClosedRange<UInt128>] {
         let subnet = request.pool.subnet
-        let declared = rules.sharesAddressTable ? [] : settings.networks
+        let declared = rules.replay.sharesAddressTable ? [] : settings.networks
         let known = declared.filter { $0.pool == request.pool }.flatMap(\.reservedRanges)
         let hosts = request.pool.routingDomain == .global ? hosts.flatMap(\.addresses) : []
         let servers =
-            request.pool.routingDomain == .global && !rules.sharesAddressTable
+            request.pool.routingDomain == .global && !rules.replay.sharesAddressTable
             ? settings.zones.nameServers.flatMap(\.addresses) : []
         return (request.excluded + known).filter { $0.first.family == subnet.network.family }
             .map(\.numbers)
@@ -154,7 +154,7 @@ extension ReplicatedState {
     /// guest's; then a device's.
     private func search(_ request: ClaimRequest, seed: UInt64?) -> Choice {
         var found = free(for: request, seed: seed, resort: .first)
-        if found == nil, rules.tiesClaimsToGuests, !request.hasAlternatives {
+        if found == nil, rules.replay.tiesClaimsToGuests, !request.hasAlternatives {
             found =
                 longestUnused(for: request)
                 ?? (rules.sparesDestroyedGuests

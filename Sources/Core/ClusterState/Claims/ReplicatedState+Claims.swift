@@ -15,7 +15,7 @@ extension ReplicatedState {
     /// survives a change of its network's prefix, unless both prefixes are declared as networks.
     func claim(of key: ClaimKey, in pool: ClaimPool, among table: ClaimTable) -> Claim? {
         if let claim = table.claims[ClaimTable.Slot(pool: pool, key: key)] { return claim }
-        guard rules.tiesClaimsToGuests else { return nil }
+        guard rules.replay.tiesClaimsToGuests else { return nil }
         let isDeclared = { (pool: ClaimPool) in settings.networks.contains { $0.pool == pool } }
         return table.poolCounts.keys.filter(pool.overlaps).sorted()
             .compactMap { table.claims[ClaimTable.Slot(pool: $0, key: key)] }
@@ -79,7 +79,7 @@ extension ReplicatedState {
             pool: request.pool, key: request.key, address: address, grantedAtIndex: index,
             grantedAtSeconds: clockSeconds,
             expiresAtSeconds: clockSeconds.adding(request.lifeSeconds),
-            isOffer: request.isOffer && rules.provisionsHosts, followsGuest: request.followsGuest,
+            isOffer: request.isOffer, followsGuest: request.followsGuest,
             guest: request.guest, maker: request.maker)
         if let ended = endedClaim(of: request.key, in: request.pool), ended.address == address {
             claim.guest = guest(of: request, after: ended)
@@ -110,7 +110,9 @@ extension ReplicatedState {
     /// The guest that a renewed claim is for. A VMID matched under an earlier name is kept.
     private func guest(of request: ClaimRequest, after former: Claim) -> ClaimedGuest? {
         guard var new = request.guest else {
-            if case .id = request.key, !request.followsGuest, rules.untiesClaims { return nil }
+            if case .id = request.key, !request.followsGuest, rules.replay.remembersReleases {
+                return nil
+            }
             return former.guest
         }
         new.matchedVMID = new.matchedVMID ?? former.guest?.matchedVMID
@@ -159,7 +161,7 @@ extension ReplicatedState {
             claimTable.remove(claim.slot)
             endReservations(of: claim)
             var ended = claim
-            ended.isReleased = rules.remembersReleases
+            ended.isReleased = rules.replay.remembersReleases
             if settlement.action == .release { remember(ended: [ended]) }
         case .confirm:
             claim.expiresAtSeconds = nil

@@ -26,7 +26,7 @@ extension ReplicatedState {
     /// Records ended claims, so that their keys can get the same addresses back. Skips offers,
     /// since nobody has used their addresses.
     mutating func remember(ended claims: [Claim]) {
-        guard rules.tiesClaimsToGuests else { return }
+        guard rules.replay.tiesClaimsToGuests else { return }
         for var claim in claims where !claim.isOffer {
             forgetEndedClaim(on: claim.scopedAddress)
             claim.expiresAtSeconds = min(claim.expiresAtSeconds ?? .max, clockSeconds)
@@ -40,7 +40,7 @@ extension ReplicatedState {
 
     /// Notes that the holder of an expired claim has released it. `false` if there is none.
     mutating func releaseExpired(by settlement: ClaimSettlement) -> Bool {
-        guard rules.remembersReleases, settlement.action == .release,
+        guard rules.replay.remembersReleases, settlement.action == .release,
             var ended = endedClaim(of: settlement.key, in: settlement.pool), !ended.isReleased,
             (settlement.grantedAtIndex ?? ended.grantedAtIndex) == ended.grantedAtIndex
         else { return false }

@@ -98,7 +98,7 @@ package struct Device: Hashable, Sendable {
     static func day(of seconds: UInt64) -> UInt64 { seconds / 86_400 }
 }
 
-/// The devices that a host has seen in one network. From level 4 on.
+/// The devices that a host has seen in one network.
 package struct DeviceReport: Hashable, Sendable {
     package let pool: ClaimPool
     package let devices: [Device]

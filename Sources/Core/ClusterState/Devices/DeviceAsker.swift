@@ -22,7 +22,6 @@ package struct DeviceAsker: Hashable, Sendable {
     package static func all(for address: ScopedAddress, in state: ReplicatedState)
         -> [String: DeviceAsker]
     {
-        guard state.rules.probesDevices else { return [:] }
         var hosts = state.links
         switch state.soleUser(of: address) {
         case .host: return [:]

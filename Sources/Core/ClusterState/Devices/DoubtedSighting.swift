@@ -40,7 +40,6 @@ package struct DoubtedSighting: Sendable {
     package static func all(
         in state: ReplicatedState, atSeconds now: UInt64, behind isWanted: (Guest) -> Bool
     ) -> [DoubtedSighting] {
-        guard state.rules.keepsSightings else { return [] }
         let tables = [state.behindGuests, state.devices]
         let vmids = tables.flatMap { table in
             table.vmids + table.macs.flatMap { state.guestsByMAC[$0]?.map(\.vmid) ?? [] }

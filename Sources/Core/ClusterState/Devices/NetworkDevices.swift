@@ -153,15 +153,15 @@ struct NetworkDevices: Equatable, Sendable {
 
     /// Removes the devices of MAC addresses that are at too many addresses, from the table and from
     /// the new ones. Addresses from which it has sent requests stay and do not count, since a Wi-Fi
-    /// repeater lends its MAC address to all its clients. Before level 5, only one of them stays.
+    /// repeater lends its MAC address to all its clients.
     private mutating func withoutProxies(
         _ new: [Device], limit: Int, _ rules: DerivationRules, atSeconds now: UInt64
     ) -> [Device] {
         guard !new.isEmpty else { return [] }
-        let isDoubtful = { (device: Device) in device.isReply || !rules.probesDevices }
+        let isDoubtful = { (device: Device) in device.isReply || !rules.replay.probesDevices }
         let known = Dictionary(grouping: devices.values.filter(isDoubtful), by: \.mac)
         let doubtful = Dictionary(grouping: new.filter(isDoubtful), by: \.mac)
-        let firstDay = rules.probesDevices ? Device.day(of: now) : 0
+        let firstDay = rules.replay.probesDevices ? Device.day(of: now) : 0
         var kept = new.filter { !isDoubtful($0) }
         for (mac, arrived) in doubtful.sorted(by: { $0.key < $1.key }) {
             let former = known[mac] ?? []

@@ -30,9 +30,8 @@ package struct DeviceConflict: Hashable, Sendable {
 }
 
 extension ReplicatedState {
-    /// Whether the report would change something, and the cluster's level keeps devices.
+    /// Whether the report would change something.
     package func isChange(_ report: DeviceReport, atSeconds now: UInt64) -> Bool {
-        guard rules.keepsDevices else { return false }
         let now = max(now, clockSeconds)
         let parts = SightingIntake(self).parts(of: report, atSeconds: now)
         return devices.isChange(parts.devices, rules, atSeconds: now)
@@ -65,7 +64,7 @@ extension ReplicatedState {
     /// Whether the MAC address belongs to a guest's NIC. A destroyed guest does not count, since it
     /// may have moved to a host without pipam.
     package func isOnGuest(_ mac: MACAddress) -> Bool {
-        guestsByMAC[mac] != nil && (!rules.probesDevices || destroyedSeconds(of: mac) == nil)
+        guestsByMAC[mac] != nil && (!rules.replay.probesDevices || destroyedSeconds(of: mac) == nil)
     }
 
     /// When the last guest with the MAC address was destroyed; `nil` if one lives or none is known.
@@ -169,7 +168,6 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     mutating func record(_ report: DeviceReport) {
-        guard rules.keepsDevices else { return }
         let parts = SightingIntake(self).parts(of: report, atSeconds: clockSeconds)
         devices.record(parts.devices, rules, atSeconds: clockSeconds)
         behindGuests.record(parts.behindGuests, rules, atSeconds: clockSeconds)
@@ -186,7 +184,7 @@ extension ReplicatedState {
         let dhcpRanges = { (domain: RoutingDomain) in
             networks.filter { $0.routingDomain == domain }.flatMap(\.dhcpRanges)
         }
-        let listed = rules.keepsSightings ? guestAddresses.heardOrAnswered : AddressIndex()
+        let listed = rules.replay.keepsSightings ? guestAddresses.heardOrAnswered : AddressIndex()
         devices.expire(atSeconds: advancedSeconds, pools: dhcpRanges) { _, _ in false }
         behindGuests.expire(atSeconds: advancedSeconds, pools: dhcpRanges) {
             [guestsByMAC] address, mac in
@@ -198,7 +196,7 @@ extension ReplicatedState {
     /// Called after a guest has changed. Ends its sightings that are outdated by that.
     mutating func reviewSightings(of guest: Guest) {
         let further = behindGuests.listings(of: guest)
-        let others = rules.keepsSightings ? devices.listings(of: guest) : []
+        let others = rules.replay.keepsSightings ? devices.listings(of: guest) : []
         guard !further.isEmpty || !others.isEmpty else { return }
         claimTable.touched.formUnion((further + others).map(DeviceTable.address))
         behindGuests.forget(
@@ -217,7 +215,7 @@ extension ReplicatedState {
     }
 
     /// Records what a guest's report shows of addresses that are not its own.
-    mutating func recordFurtherAddresses(of guest: Guest, after former: Guest?) {
+    package mutating func recordFurtherAddresses(of guest: Guest, after former: Guest?) {
         let reports = SightingIntake(self).furtherAddresses(of: guest, after: former)
         for report in reports {
             behindGuests.record(report, rules, atSeconds: clockSeconds)
@@ -227,7 +225,7 @@ extension ReplicatedState {
 
     /// Has claims follow the sightings that came or went.
     private mutating func touchChangedSightings() {
-        let changes = behindGuests.changes + (rules.keepsSightings ? devices.changes : [])
+        let changes = behindGuests.changes + (rules.replay.keepsSightings ? devices.changes : [])
         claimTable.touched.formUnion(changes.map(\.address))
     }
 }

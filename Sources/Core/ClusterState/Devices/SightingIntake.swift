@@ -30,7 +30,7 @@ package struct SightingIntake {
     {
         let devices = report.filter { seen in
             !state.isOnGuest(seen.mac) || isFromElsewhere(seen, atSeconds: now)
-                || report.scanned != nil && isDeviceBeforeLevelEight(seen.mac)
+                || report.scanned != nil && isTakenForDevice(seen.mac)
         }
         let further = report.filter { seen in
             !isFromElsewhere(seen, atSeconds: now)
@@ -40,9 +40,12 @@ package struct SightingIntake {
     }
 
     /// Whether the MAC address is that of a running guest's NIC of which no IPv4 address is known
-    /// or heard. At levels 5 to 7, its answer to a scan is recorded as a device's.
-    package func isDeviceBeforeLevelEight(_ mac: MACAddress) -> Bool {
-        guard state.rules.endsAddresses, !state.rules.keepsSightings, state.isOnGuest(mac) else {
+    /// or heard. Without `keepsSightings`, its answer to a scan is
+    /// recorded as a device's.
+    package func isTakenForDevice(_ mac: MACAddress) -> Bool {
+        guard state.rules.replay.avoidsAnsweredAddresses, !state.rules.replay.keepsSightings,
+            state.isOnGuest(mac)
+        else {
             return false
         }
         let running = (state.guestsByMAC[mac] ?? []).compactMap { state.guests[$0]?.guest }
@@ -57,7 +60,7 @@ package struct SightingIntake {
     /// Whether a guest has the MAC address and is stopped, so that another machine sent the frame:
     /// a server that is being imported, or the guest's copy in another cluster.
     private func isFromElsewhere(_ seen: Device, atSeconds now: UInt64) -> Bool {
-        state.rules.keepsSightings && seen.port == nil && state.isOnGuest(seen.mac)
+        state.rules.replay.keepsSightings && seen.port == nil && state.isOnGuest(seen.mac)
             && state.addressTable.guests(with: seen.mac).allSatisfy { entry in
                 entry.guest.runState == .stopped
                     && now > (entry.past.stoppedSeconds ?? 0).adding(Device.hearingDelaySeconds)
@@ -69,7 +72,7 @@ package struct SightingIntake {
     private func isFurtherAddress(_ seen: Device, in pool: ClaimPool, atSeconds now: UInt64) -> Bool
     {
         let address = ScopedAddress(seen.address, in: pool.routingDomain)
-        return state.rules.keepsAddressesBehindGuests && state.isOnGuest(seen.mac)
+        return state.rules.replay.keepsAddressesBehindGuests && state.isOnGuest(seen.mac)
             && !mayBeProxied(seen, at: address)
             && state.addressTable.guests(with: seen.mac).allSatisfy { entry in
                 // Linux sends ARP for one NIC's address on the others too.

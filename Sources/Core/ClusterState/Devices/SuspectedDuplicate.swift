@@ -32,7 +32,7 @@ package struct SuspectedDuplicate: Sendable {
     package init?(at address: ScopedAddress, in state: ReplicatedState) {
         let holder = state.soleUser(of: address)
         let isRunning = { (id: GuestID) in state.guests[id]?.guest.runState == .running }
-        guard state.rules.probesDevices, state.hostAddresses[address] == nil,
+        guard state.hostAddresses[address] == nil,
             holder != nil || !state.guests(using: address).contains(where: isRunning)
         else { return nil }
         let listings = state.devices.listings(at: address).filter {

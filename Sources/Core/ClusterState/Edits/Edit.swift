@@ -2,7 +2,7 @@ package import Inventory
 package import Records
 package import Zones
 
-/// A change that the operator asks for. It is made as a whole or not at all. From level 4 on.
+/// A change that the operator asks for. It is made as a whole or not at all.
 package enum Edit: Hashable, Sendable {
     case guest(GuestEdit)
     case entries(EntryEdit)
@@ -70,10 +70,10 @@ package struct EntryEdit: Hashable, Sendable {
     /// The key of a claim that found the address of a new entry, and ends with this edit.
     package let claim: ClaimKey?
     /// A checksum of the entries that the changes were planned against. The edit is refused if they
-    /// have changed since. From level 5 on.
+    /// have changed since.
     var expected: UInt32?
     /// Data that are added to own record sets, for an import's names that belong to no entry. Their
-    /// TTLs are ignored. From level 5 on.
+    /// TTLs are ignored.
     package var records: [RecordSet] = []
     /// The changes of networks that record an import's DHCP pools. From level 9 on.
     package var networks: [NetworkChange] = []
@@ -172,16 +172,14 @@ package struct Revision: Hashable, Sendable {
     /// What it changed; empty for a final change.
     package let steps: [EditStep]
     package internal(set) var isUndone = false
-    /// The order of the command that last undid it. From level 5 on.
+    /// The order of the command that last undid it.
     var undoneOrder: UInt64?
-    /// What a change of a zone replaced, so that it can be undone after later ones. From level 5
-    /// on.
+    /// What a change of a zone replaced, so that it can be undone after later ones.
     var zoneChange: ZoneChangeRecord?
-    /// For a change of a network, the hosts' domain before its approval. From level 5 on.
+    /// For a change of a network, the hosts' domain before its approval.
     var hostDomain: DomainName?
     /// The same person's latest request after it that left no revision and cannot be undone, such
-    /// as a claim. Revisions of their own would let a day's claims push out all edits. From level 6
-    /// on.
+    /// as a claim. Revisions of their own would let a day's claims push out all edits.
     package internal(set) var laterRequest: String?
 
     /// The change cannot be undone. It is kept so that `undo` does not reach past it.

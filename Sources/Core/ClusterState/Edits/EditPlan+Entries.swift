@@ -20,7 +20,7 @@ extension EditPlan {
             if let former, !left.contains(former.address) { remove(former) }
             guard let new = change.new else { continue }
             try checkAliases(of: new, after: former, replaces: edit.replaces)
-            if state.rules.keepsEntryRecords, let key = new.recordKey,
+            if state.rules.replay.keepsEntryRecords, let key = new.recordKey,
                 state.zones.statics.sets[key] == nil
             {
                 predecessors[key] = former?.recordKey
@@ -28,14 +28,12 @@ extension EditPlan {
             // An entry waits for its record through edits, but for one that only clears its name.
             let waits =
                 !new.aliases.isEmpty
-                || state.rules.guardsEntryMoves && former?.name == nil && new != former
+                || state.rules.replay.guardsEntryMoves && former?.name == nil && new != former
             add(new, formerName: waits ? change.former.flatMap(state.givenName) : nil)
-            if state.rules.keepsEntryRecords, let former, new.changesOnlyDetails(of: former) {
+            if state.rules.replay.keepsEntryRecords, let former, new.changesOnlyDetails(of: former)
+            {
                 keepPointerAbsent(of: new)
             }
-        }
-        guard edit.records.isEmpty || state.rules.keepsEntriesWhole else {
-            throw .levelUnsupported(.someMember)
         }
         for new in edit.records { setData((set(new.key)?.data ?? []) + new.data, at: new.key) }
         if let refusal = state.objection(to: records, ZoneAudit.Scope(), takesNames: edit.replaces)
@@ -47,7 +45,7 @@ extension EditPlan {
     /// Removes the entries that leave their addresses first, so that other entries of the same edit
     /// can take those. Returns the vacated addresses.
     private mutating func removeMovingEntries(of edit: EntryEdit) -> Set<ScopedAddress> {
-        guard state.rules.guardsEntryMoves, edit.changes.count > 1 else { return [] }
+        guard state.rules.replay.guardsEntryMoves, edit.changes.count > 1 else { return [] }
         let moving = edit.changes.filter { $0.former != $0.new?.address }
             .compactMap { $0.former.flatMap(state.ownEntry) }
         for entry in moving { remove(entry) }
@@ -107,7 +105,6 @@ extension EditPlan {
         throws(Refusal)
     {
         guard let name = new.name, !new.aliases.isEmpty else { return }
-        guard state.rules.keepsEntriesWhole else { throw .levelUnsupported(.someMember) }
         guard new.aliases.count <= OwnEntry.aliasLimit else { throw .tooMany(.aliases) }
         if new.aliases.contains(name) { throw .unusableEdit(.duplicateName(name)) }
         for alias in new.aliases where former?.aliases.contains(alias) != true {

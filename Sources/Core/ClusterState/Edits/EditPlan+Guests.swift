@@ -96,7 +96,7 @@ extension EditPlan {
 
     /// The entries of a name that are at a guest's addresses, and have no other MAC address.
     private func entries(named name: DomainName, fitting id: GuestID) -> [OwnEntry] {
-        guard state.rules.keepsEntriesWhole, let guest = state.guests[id] else { return [] }
+        guard state.rules.replay.keepsEntriesWhole, let guest = state.guests[id] else { return [] }
         return guest.usedAddresses.compactMap(state.ownEntry).filter {
             $0.name == name && ($0.mac == nil || $0.isOf(guest.guest))
         }

@@ -37,7 +37,7 @@ package struct EntryMove: Sendable {
 
     /// Why the hosts' observations rule out the target address, as a phrase; `nil` if they do not.
     fileprivate func sighting(in state: ReplicatedState) -> String? {
-        guard state.rules.guardsEntryMoves else { return nil }
+        guard state.rules.replay.guardsEntryMoves else { return nil }
         if let prefix = state.networks.shownNetwork(withEdge: target) {
             return "is the network or broadcast address of \(prefix)"
         }
@@ -58,7 +58,7 @@ package struct EntryMove: Sendable {
 extension RecordEdit {
     /// The entries whose records this edit gives another address.
     package func moves(in state: ReplicatedState) -> [EntryMove] {
-        guard state.rules.keepsEntriesWhole, zone == nil else { return [] }
+        guard zone == nil else { return [] }
         return EntryMove.all(in: changes.reduce(into: [:]) { $0[$1.key] = .some($1.set) }, state)
     }
 }
@@ -74,7 +74,7 @@ extension EditPlan {
         _ state: ReplicatedState
     ) {
         self.init(state)
-        guard state.rules.keepsEntriesWhole, !state.entries.all.isEmpty else { return }
+        guard state.rules.replay.keepsEntriesWhole, !state.entries.all.isEmpty else { return }
         let changes = given.filter { state.zones.place(of: $0.key, in: zone).outer == nil }
         records = changes
         let moves = EntryMove.all(in: changes, state)
@@ -124,8 +124,7 @@ extension EditPlan {
     }
 
     /// Reacts to an edit of an entry's PTR record. If the new target is an unused name in our
-    /// zones, it becomes the entry's second name; at level 5 it renames the entry. Any other target
-    /// leaves the entry unchanged.
+    /// zones, it becomes the entry's second name. Any other target leaves the entry unchanged.
     private mutating func followPointer(_ key: RecordSetKey) {
         let pointed = IPAddress(reverseName: key.owner, by: state.rules)
         guard let address = pointed.map({ ScopedAddress($0) }),
@@ -136,7 +135,7 @@ extension EditPlan {
             case .success = GivenName.read("\(name)"), state.zones.leadsNowhere(name),
             isFree(name, for: entry, as: address.address.recordType)
         else { return }
-        guard state.rules.guardsEntryMoves else { return rename(entry, to: name) }
+        guard state.rules.replay.guardsEntryMoves else { return rename(entry, to: name) }
         var named = state.entries.all[address] ?? entry
         named.reverseName = name
         entries[address] = named
@@ -163,7 +162,7 @@ extension EditPlan {
     private mutating func addMoves(_ moves: [EntryMove], restamping: Bool) {
         // A second name moves along, unless the same change says where it leads.
         let named = moves.filter { move in
-            state.rules.keepsEntryRecords
+            state.rules.replay.keepsEntryRecords
                 && state.ownEntry(at: move.entry.address)?.reverseNameKey.map { records[$0] == nil }
                     == true
         }

@@ -14,7 +14,7 @@ extension EditPlan {
         _ state: ReplicatedState
     ) {
         self.init(state)
-        guard state.rules.keepsEntriesWhole, !state.entries.all.isEmpty else { return }
+        guard state.rules.replay.keepsEntriesWhole, !state.entries.all.isEmpty else { return }
         var settings = joined.placed(by: state.sdn.layout)
         settings.naming.buildIndex()
         let isUndo = revision != nil

@@ -41,7 +41,7 @@ struct EditPlan {
 
     /// Plans to replace a static record set's data. Empty data removes the set.
     mutating func setData(_ data: [[UInt8]], at key: RecordSetKey) {
-        let model = state.rules.keepsEntryRecords ? predecessors[key] ?? key : key
+        let model = state.rules.replay.keepsEntryRecords ? predecessors[key] ?? key : key
         let ttl = state.zones.statics.sets[model]?.ttlSeconds ?? state.settings.zones.times.fixed
         let new =
             data.isEmpty
@@ -53,7 +53,7 @@ struct EditPlan {
     mutating func remove(_ entry: OwnEntry) {
         entries[entry.address] = .some(nil)
         removeAliases(of: entry)
-        if state.rules.keepsEntriesWhole, let stored = state.entries.all[entry.address] {
+        if state.rules.replay.keepsEntriesWhole, let stored = state.entries.all[entry.address] {
             for pointer in pointers(of: stored) { setData([], at: pointer) }
         }
         for key in [entry.recordKey, entry.reverseNameKey] { removeRecord(key, of: entry) }

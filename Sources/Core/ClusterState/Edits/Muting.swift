@@ -1,7 +1,7 @@
 package import Inventory
 package import Problems
 
-/// Mutes or unmutes one problem. From level 5 on.
+/// Mutes or unmutes one problem.
 package struct Muting: Hashable, Sendable {
     package let key: ProblemKey
     /// The guest that had the key's VMID when this was planned.
@@ -23,7 +23,6 @@ extension Muting {
     /// The edit steps for the mutings that change something. Throws if there would be too many
     /// mutes, or if the guest that one was meant for is gone.
     static func steps(_ all: [Muting], in state: ReplicatedState) throws(Refusal) -> [EditStep] {
-        guard state.rules.mutesProblems else { throw .levelUnsupported(.someMember) }
         let changes = all.filter { state.mutes[$0.key] != $0.isMuted }
         let added = changes.filter(\.isMuted)
         guard state.mutes.count + added.count <= Mutes.limit else { throw .tooMany(.mutes) }

@@ -10,14 +10,14 @@ package struct OwnEntry: Hashable, Sendable {
     /// has the address, the entry has no name.
     package var name: DomainName?
     /// Its further names, each an own CNAME record that leads to `name`; stored sorted. One whose
-    /// record is gone or leads elsewhere does not count. From level 5 on.
+    /// record is gone or leads elsewhere does not count.
     package var aliases: [DomainName] = []
     /// A second name, which the operator put into its PTR record, and for which pipam made an A or
-    /// AAAA record. It counts while both are there. From level 6 on.
+    /// AAAA record. It counts while both are there.
     package internal(set) var reverseName: DomainName?
     package var mac: MACAddress?
     package var note: String
-    /// A link to the device's web interface, see `WebLink`. From level 5 on.
+    /// A link to the device's web interface, see `WebLink`.
     package var link: String?
     /// Since when it has had the address, in seconds since 1970.
     package internal(set) var sinceSeconds: UInt64 = 0
@@ -160,7 +160,7 @@ extension ReplicatedState {
     /// address gets a name: the address then counts as an entry without one.
     package func editableEntry(at address: ScopedAddress, becoming new: OwnEntry?) -> OwnEntry? {
         guard let entry = editableEntry(at: address) else { return nil }
-        guard rules.keepsEntryRecords, entries.all[address] == nil, let name = entry.name,
+        guard rules.replay.keepsEntryRecords, entries.all[address] == nil, let name = entry.name,
             zones.zones[name] != nil, new?.address == address, let newName = new?.name,
             newName != name
         else { return entry }
@@ -195,7 +195,9 @@ extension ReplicatedState {
     /// Whether an entry fits a guest, also by a name that the guest does not have from Proxmox.
     func fits(_ entry: OwnEntry, _ guest: Guest) -> Bool {
         if entry.isOf(guest) { return true }
-        guard rules.keepsEntriesWhole, entry.mac == nil, let name = entry.name else { return false }
+        guard rules.replay.keepsEntriesWhole, entry.mac == nil, let name = entry.name else {
+            return false
+        }
         return zones.guests(claiming: name).contains(guest.id)
     }
 

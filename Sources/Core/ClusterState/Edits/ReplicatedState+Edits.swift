@@ -5,9 +5,6 @@ import Zones
 
 extension ReplicatedState {
     mutating func apply(_ edit: Edit, of command: Command, by node: NodeID?) -> CommandResult {
-        guard rules.acceptsEdits else {
-            return (.refused(.levelUnsupported(.someMember)), [])
-        }
         do throws(Refusal) {
             switch edit {
             case .guest(let edit): lastSteps = try EditPlan(edit, in: self).steps
@@ -58,7 +55,7 @@ extension ReplicatedState {
         guard let entry = guests[id] else { return false }
         let host = entry.guest.node
         return entry.isMissing
-            || rules.forgetsFormerHosts && member(named: host) == nil
+            || member(named: host) == nil
                 && !hosts.contains { $0.name == host }
     }
 
@@ -95,7 +92,7 @@ extension ReplicatedState {
 
     /// Applies edit steps to the state, without committing the zones.
     private mutating func make(_ steps: [EditStep], by node: NodeID?) {
-        if rules.guardsEntryMoves { rememberVacatedAddresses(after: steps) }
+        if rules.replay.guardsEntryMoves { rememberVacatedAddresses(after: steps) }
         for step in steps {
             switch step {
             case .record(let place, _, let new):
@@ -103,7 +100,7 @@ extension ReplicatedState {
             case .entry(let address, _, let new):
                 entries.put(new, at: address)
                 // A guest there may share the entry's name.
-                if rules.keepsEntriesWhole { markPendingForIPAM(guests(using: address)) }
+                markPendingForIPAM(guests(using: address))
             case .overrides(let id, _, let new):
                 guard var entry = guests[id] else { continue }
                 let aliases = Set(entry.assignedAliases(in: self))

@@ -8,7 +8,6 @@ extension ReplicatedState {
 
     /// The steps that a command other than `edit` is about to make, to be recorded for undo.
     func steps(of body: Command.Body) -> [EditStep] {
-        guard rules.acceptsEdits else { return [] }
         switch body {
         case .editRecords(let edit) where edit.isImport: return edit.zone.map { [.zone($0)] } ?? []
         case .editRecords(let edit):
@@ -24,7 +23,7 @@ extension ReplicatedState {
         case .changeNetwork(let change): return [.network(change)]
         case .importZone(let zoneImport): return [.zone(zoneImport.apex)]
         case .removeZone(let removal): return [.zone(removal.apex)]
-        case .keyed(.setRights(let key, _)) where rules.unifiesEdits:
+        case .keyed(.setRights(let key, _)):
             guard let former = updateKeys[key.name] else { return [] }
             return [.rights(from: former.rights, to: key.rights)]
                 + key.forbiddenSets(in: zones).map { .keyed(KeyedStep($0)) }
@@ -37,7 +36,7 @@ extension ReplicatedState {
     mutating func keepRevision(of steps: [EditStep], _ command: Command) {
         if case .reverseZone(let reversal) = command.body { followReversal(of: reversal.apex) }
         if endsUndo(command) { recordLaterRequest(of: command.author) }
-        let isFinal = rules.unifiesEdits && isFinal(command.body, steps)
+        let isFinal = isFinal(command.body, steps)
         let steps = steps.filter { step in
             guard case .zone(let apex) = step else { return !step.changesNothing }
             return reversibleVersion(of: apex) == index
@@ -49,7 +48,7 @@ extension ReplicatedState {
                 person: command.author?.person ?? "", request: command.author?.request ?? "",
                 steps: steps))
         if case .network? = steps.first { revisions[revisions.count - 1].hostDomain = hostDomain }
-        if rules.unifiesEdits, case .zone(let apex)? = steps.first { keepZoneChange(of: apex) }
+        if case .zone(let apex)? = steps.first { keepZoneChange(of: apex) }
         var count = revisions.reduce(0) { $0 + $1.steps.count }
         while revisions.count > Revision.countLimit || count > Revision.stepLimit,
             revisions.count > 1
@@ -86,7 +85,7 @@ extension ReplicatedState {
 
     /// Notes on a person's latest revision that they have since made a request that has no undo.
     mutating func recordLaterRequest(of author: CommandAuthor?) {
-        guard rules.notesLaterChanges, let author,
+        guard let author,
             let place = revisions.lastIndex(where: { $0.person == author.person })
         else { return }
         revisions[place].laterRequest = author.request
@@ -113,7 +112,7 @@ extension ReplicatedState {
 
     private mutating func markRevision(at place: Int, isUndone: Bool) {
         revisions[place].isUndone = isUndone
-        if rules.unifiesEdits, isUndone { revisions[place].undoneOrder = order }
+        if isUndone { revisions[place].undoneOrder = order }
     }
 }
 

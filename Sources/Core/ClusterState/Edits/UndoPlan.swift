@@ -80,7 +80,7 @@ struct UndoCheck {
             state.givenSettings.subject(of: change)
             ?? state.givenSettings.addedNetworks.first { $0.firstPool == found }
         if present == change.former { return .network(change) }
-        guard state.rules.unifiesEdits, present == change.new,
+        guard present == change.new,
             !changedLater.contains(.network(change.name))
         else { throw .changedSince(.network(change.name)) }
         return .withdrawal(change)
@@ -154,7 +154,7 @@ struct UndoCheck {
 
     /// Whether a name is in no zone, and no later edit can have caused that.
     private func wasWithoutZone(_ name: DomainName) -> Bool {
-        guard state.rules.keepsEntriesWhole, !state.zones.holds(name) else { return false }
+        guard state.rules.replay.keepsEntriesWhole, !state.zones.holds(name) else { return false }
         return !changedLater.contains { subject in
             switch subject {
             case .zone, .network: true

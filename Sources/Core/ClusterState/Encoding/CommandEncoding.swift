@@ -103,12 +103,12 @@ extension Command.Body {
         case .oweGuests, .recordGuests, .hideGuest, .restoreState, .reportLinks, .keepMarks,
             .reportDevices, .reportResolver,
             .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress, .allocateAddress,
-            .stageBackup, .restoreBackup, .turnClockBack, .changeNetwork, .edit, .keyed:
+            .stageBackup, .restoreBackup, .turnClockBack, .changeNetwork, .edit, .keyed, .adopt:
             self = try Self(later: message, cluster: cluster)
         }
     }
 
-    /// Decodes the commands that the main initializer delegates, all added at level 2 or later.
+    /// Decodes the commands that the main initializer delegates.
     private init(
         later message: MessageCommand.OneOf_Body, cluster: ClusterID?
     ) throws(ClusterStateError) {
@@ -137,6 +137,7 @@ extension Command.Body {
         case .stageBackup(let message): self = .stageBackup(BackupPart(message))
         case .restoreBackup(let message):
             self = .restoreBackup(message.number, parts: message.parts)
+        case .adopt(let message): self = .adopt(Adoption(message))
         case .turnClockBack: self = .turnClockBack
         case .changeNetwork(let message): self = .changeNetwork(try NetworkChange(message))
         case .edit(let message): self = .edit(try Edit(message, cluster: try Self.founded(cluster)))
@@ -203,7 +204,7 @@ extension Command.Body {
             return zoneMessage
         case .markGuestsPending, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
             .reportDevices, .reportResolver, .forgetProvider, .allocate, .stageBackup,
-            .restoreBackup,
+            .restoreBackup, .adopt,
             .turnClockBack, .changeNetwork, .edit, .keyed, .provisionRecord, .reserveAddress,
             .freeAddress:
             return laterMessage
@@ -254,7 +255,7 @@ extension Command.Body {
         }
     }
 
-    /// Encodes the commands that `message` delegates here, all added at level 2 or later.
+    /// Encodes the commands that `message` delegates here.
     private var laterMessage: MessageCommand.OneOf_Body {
         switch self {
         case .markGuestsPending(let server, let ids):
@@ -292,11 +293,26 @@ extension Command.Body {
                     $0.number = number
                     $0.parts = parts
                 })
+        case .adopt(let step): return .adopt(step.message)
         case .turnClockBack: return .turnClockBack(MessageTurnClockBack())
         case .changeNetwork(let change): return .changeNetwork(change.message)
         case .edit(let edit): return .edit(edit.message)
         case .keyed(let change): return .keyed(change.message)
-        default: preconditionFailure("\(self) has a message of level 1")
+        default: preconditionFailure("\(self) is encoded by `message`")
+        }
+    }
+}
+
+extension Adoption {
+    fileprivate init(_ message: MessageAdopt) {
+        self = message.parts == 0 ? .request : .finish(message.number, parts: message.parts)
+    }
+
+    fileprivate var message: MessageAdopt {
+        guard case .finish(let number, let parts) = self else { return MessageAdopt() }
+        return .with {
+            $0.number = number
+            $0.parts = parts
         }
     }
 }

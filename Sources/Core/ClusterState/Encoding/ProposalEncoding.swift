@@ -46,7 +46,7 @@ extension ProposalLedger {
         }
     }
 
-    func message(for node: NodeID, by rules: DerivationRules) -> MessageProposalLedger {
+    func message(for node: NodeID) -> MessageProposalLedger {
         var message = MessageProposalLedger()
         message.node = node.message
         message.incarnation = incarnation
@@ -55,7 +55,7 @@ extension ProposalLedger {
             var message = MessageProposalLedger.Entry()
             message.sequence = sequence
             message.index = entry.index
-            message.outcomes = entry.outcomes.map { $0.message(by: rules) }
+            message.outcomes = entry.outcomes.map(\.message)
             return message
         }
         return message
@@ -78,11 +78,11 @@ extension Outcome {
         }
     }
 
-    func message(by rules: DerivationRules) -> MessageOutcome {
+    var message: MessageOutcome {
         var message = MessageOutcome()
         switch self {
         case .done: message.done = MessageOutcome.Done()
-        case .refused(let refusal): message.refused = refusal.message(by: rules)
+        case .refused(let refusal): message.refused = refusal.message
         case .claimed(let claim): message.claimed = claim.message
         case .settings(let version, let heldNames):
             message.settings.version = version
@@ -101,7 +101,7 @@ extension Refusal {
     fileprivate init(_ message: MessageOutcome.Refusal) throws(ClusterStateError) {
         let reason = try FieldReading.valid(Reason(rawValue: message.reason), "refusal.reason")
         switch (reason, message.value) {
-        case (_, nil): self.init(reason, legacyDetail: message.detail)
+        case (_, nil): self = .restored(reason)
         case (.excluded, .excludedAddress(let text)?):
             self = .excluded(try FieldReading.address(text, "refusal.excluded_address"), use: nil)
         case (.inUse, .inUseByVmid(let vmid)?): self = .inUse(vmid: vmid)
@@ -109,15 +109,11 @@ extension Refusal {
         }
     }
 
-    /// Encodes the refusal in the form of the current level, even if it dates from an earlier one.
-    /// So it may store only values that a member also has after reading an earlier level's
-    /// snapshot.
-    fileprivate func message(by rules: DerivationRules) -> MessageOutcome.Refusal {
+    /// The reason, and the values that callers decide by.
+    fileprivate var message: MessageOutcome.Refusal {
         var message = MessageOutcome.Refusal()
         message.reason = reason.rawValue
-        if !rules.storesRefusalValues {
-            message.detail = legacyDetail
-        } else if let excludedAddress {
+        if let excludedAddress {
             message.excludedAddress = excludedAddress.description
         } else if case .inUse(let vmid) = self {
             message.inUseByVmid = vmid

@@ -1,5 +1,5 @@
 package import Inventory
-import Records
+package import Records
 import Zones
 
 /// A guest's name that the operator has given to something else, such as a reverse proxy.
@@ -21,19 +21,16 @@ package struct CededName: Hashable, Sendable {
             name = taken
         default: return nil
         }
-        let isCeded =
-            state.rules.storesCededNames
-            ? entry.cededLabels.contains(Self.label(of: name))
-            : NameCessions.cameLater(at: name, than: entry, in: state)
-        guard isCeded else { return nil }
+        guard entry.cededLabels.contains(Self.label(of: name)) else { return nil }
         self.name = name
         targets = Self.keys(at: name).compactMap(state.zones.set).flatMap(\.presentations)
     }
 
     /// The name as `GuestEntry.cededLabels` has it.
-    static func label(of name: DomainName) -> String { Guest.label(of: "\(name)") }
+    package static func label(of name: DomainName) -> String { Guest.label(of: "\(name)") }
 
-    static func keys(at name: DomainName) -> [RecordSetKey] {
+    /// The record sets that can take a name from a guest.
+    package static func keys(at name: DomainName) -> [RecordSetKey] {
         recordTypes.map { RecordSetKey(owner: name, type: $0) }
     }
 }

@@ -47,11 +47,11 @@ package struct GuestEntry: Hashable, Sendable {
     /// Whether the name that the guest reports or requests is in use by something else. If so, the
     /// guest also claims its Proxmox name as a fallback.
     var isHostNameTaken = false
-    /// Whether the upgrade to level 3 gave the guest a new name, or may do so with its next report.
-    var isNamedByUpgrade = false
+    /// Whether an upgrade may have given the guest names that providers have not approved.
+    package var isNamedByUpgrade = false
     /// The first labels of the guest's names that the operator has reassigned to something else.
-    /// They are stored without the domain, so that they survive a domain change. From level 7 on.
-    var cededLabels: Set<String> = []
+    /// They are stored without the domain, so that they survive a domain change.
+    package var cededLabels: Set<String> = []
     /// The guest's recent history, such as its former names and addresses.
     var past = GuestPast()
     /// When the guest stopped; `nil` if it runs, or if that was more than a restart's time ago.
@@ -119,8 +119,7 @@ package struct GuestEntry: Hashable, Sendable {
 
     /// Whether the guest runs, is stopped or was destroyed. One that is restarting counts as
     /// running.
-    func presence(by rules: DerivationRules) -> Presence {
-        guard rules.awardsTogether else { return .running }
+    var presence: Presence {
         if goneAtSeconds != nil { return .gone }
         return guest.runState == .running || past.returnsBySeconds != nil ? .running : .stopped
     }
@@ -135,13 +134,13 @@ package struct GuestEntry: Hashable, Sendable {
     }
 
     /// Decides which of the guest's addresses may be published, ignoring conflicts with others.
-    func verdicts(under policy: NamingPolicy, _ rules: DerivationRules) -> [AddressVerdict] {
-        selection(under: policy, rules).verdicts()
+    func verdicts(under policy: NamingPolicy) -> [AddressVerdict] {
+        selection(under: policy).verdicts()
     }
 
-    func selection(under policy: NamingPolicy, _ rules: DerivationRules) -> AddressSelection {
+    func selection(under policy: NamingPolicy) -> AddressSelection {
         AddressSelection(
-            of: named, under: policy, by: rules, nowSeconds: derivedAtSeconds,
+            of: named, under: policy, nowSeconds: derivedAtSeconds,
             firstSeen: { addressStamps[$0]?.seconds ?? derivedAtSeconds },
             hasMoved: { past.moved[$0] != nil })
     }
@@ -153,19 +152,19 @@ package struct GuestEntry: Hashable, Sendable {
         order: UInt64
     ) -> [StampedClaim] {
         derivedAtSeconds = nowSeconds
-        if rules.detectsFloatingAddresses { reviewMoves(under: policy, atSeconds: nowSeconds) }
+        reviewMoves(under: policy, atSeconds: nowSeconds)
         past.expire(for: guest, atSeconds: nowSeconds)
         let new = Stamp(order: order, seconds: nowSeconds)
         addressStamps = stamps(
             of: publishedAddresses(under: policy), before: addressStamps, past: \.addresses,
-            new: new, by: rules, kind: \.address.bitWidth)
+            new: new, kind: \.address.bitWidth)
         let publication = publication(under: policy, rules)
         reviewAtSeconds =
             [publication.reviewAtSeconds, past.nextSeconds].compactMap(\.self).min()
         nameStamps = stamps(
             of: Set(publication.claims.map(\.name)), before: nameStamps, past: \.names, new: new,
-            by: rules, kind: { _ in 0 })
-        let presence = presence(by: rules)
+            kind: { _ in 0 })
+        let presence = presence
         return publication.claims.map { claim in
             StampedClaim(
                 claim, nameOrder: nameStamps[claim.name]?.order ?? order,
@@ -178,12 +177,9 @@ package struct GuestEntry: Hashable, Sendable {
     private mutating func stamps<Key: Hashable & Comparable>(
         of keys: Set<Key>, before: [Key: Stamp],
         past: WritableKeyPath<GuestPast, [Key: GuestPast.Held]>, new: Stamp,
-        by rules: DerivationRules, kind: (Key) -> Int
+        kind: (Key) -> Int
     ) -> [Key: Stamp] {
-        guard rules.remembersGuests else {
-            return keys.reduce(into: [:]) { $0[$1] = before[$1] ?? new }
-        }
-        return GuestPast.stamps(
+        GuestPast.stamps(
             of: keys, before: before, past: &self.past[keyPath: past], new: new, kind: kind)
     }
 

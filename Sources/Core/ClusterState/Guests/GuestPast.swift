@@ -1,7 +1,7 @@
 import Inventory
 
 /// What a guest had and was recently. It is remembered so that the guest loses nothing to a
-/// restart, a change of its name or an incomplete report. Empty at level 1.
+/// restart, a change of its name or an incomplete report.
 struct GuestPast: Hashable, Sendable {
     /// A lost name's or address's stamp, which the guest regains if it gets that back in time.
     struct Held: Hashable, Sendable {

@@ -1,6 +1,6 @@
 import Inventory
 
-/// The IPv4 addresses that a guest has lost. Empty before level 7.
+/// The IPv4 addresses that a guest has lost.
 struct IPv4Losses: Hashable, Sendable {
     /// The last address of a guest that has none now.
     struct Last: Hashable, Sendable {

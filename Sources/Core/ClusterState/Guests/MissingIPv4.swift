@@ -20,7 +20,7 @@ package enum MissingIPv4: Hashable, Sendable {
             claims.allSatisfy({ state.zones.set(RecordSetKey(owner: $0.name, type: .a)) == nil })
         else { return nil }
         let naming = state.settings.naming
-        let verdicts = entry.verdicts(under: naming, state.rules).filter {
+        let verdicts = entry.verdicts(under: naming).filter {
             $0.address.address.isIPv4
         }
         let unmapped = verdicts.filter {

@@ -1,11 +1,11 @@
-import Inventory
+package import Inventory
 import Records
 import Zones
 
 /// Decides which of a guest's names the operator has deliberately given to something else. Putting
 /// a record or an alias at a guest's existing name needs `--replace`, so it is deliberate. A clash
 /// with a guest that appears later is not.
-struct NameCessions {
+package struct NameCessions {
     /// Beyond this many labels, a guest forgets those of its former names.
     private static let labelLimit = 64
 
@@ -13,7 +13,7 @@ struct NameCessions {
     /// The guests that the operator has given each alias, also those that have no address yet.
     private var aliasHolders: [DomainName: [GuestID]] = [:]
 
-    private init(_ state: ReplicatedState) {
+    package init(_ state: ReplicatedState) {
         self.state = state
         for (id, entry) in state.guests where !entry.guest.overrides.aliases.isEmpty {
             for name in entry.assignedAliases(in: state) {
@@ -34,33 +34,6 @@ struct NameCessions {
         }
     }
 
-    /// The `cededLabels` of a state from before level 7, for the guests that have any.
-    static func inferred(in state: ReplicatedState) -> [GuestID: Set<String>] {
-        let cessions = NameCessions(state)
-        return state.guests.compactMapValues { entry in
-            let names = cessions.takenNames(of: entry).filter {
-                cameLater(at: $0, than: entry, in: state)
-            }
-            return names.isEmpty ? nil : Set(names.map(CededName.label))
-        }
-    }
-
-    /// Whether a record or an alias is younger than the guest's claim to its name. Before level 7
-    /// that is all the evidence, and a change of domain destroys it.
-    static func cameLater(at name: DomainName, than entry: GuestEntry, in state: ReplicatedState)
-        -> Bool
-    {
-        guard let own = entry.nameStamps[name] else { return false }
-        let records = CededName.keys(at: name).compactMap { state.staticNote(of: $0) }.map {
-            GuestEntry.Stamp(order: $0.version + state.orderOffset, seconds: $0.seconds)
-        }
-        let aliases = state.zones.guests(claiming: name).compactMap { state.guests[$0] }
-            .filter { $0.assignedAliases(in: state).contains(name) }
-            .compactMap { $0.nameStamps[name] }
-        // The time goes first, since a restore gives all records a new order.
-        return (records + aliases).contains { ($0.seconds, $0.order) > (own.seconds, own.order) }
-    }
-
     /// The guest's `cededLabels` after the operator has edited records or aliases at these names.
     private func labels(of entry: GuestEntry, afterEditing names: Set<DomainName>) -> Set<String> {
         let taken = takenNames(of: entry)
@@ -73,7 +46,7 @@ struct NameCessions {
     }
 
     /// The guest's names that the operator's records or another guest's aliases lead elsewhere.
-    private func takenNames(of entry: GuestEntry) -> [DomainName] {
+    package func takenNames(of entry: GuestEntry) -> [DomainName] {
         entry.nameStamps.keys.filter { name in
             if aliasHolders[name]?.contains(where: { $0 != entry.guest.id }) == true { return true }
             let data = CededName.keys(at: name).flatMap { state.zones.statics.sets[$0]?.data ?? [] }

@@ -2,7 +2,7 @@ package import Inventory
 import Zones
 
 /// The aliases that went with a destroyed guest. They are remembered, so that they can be offered
-/// to a successor. From level 6 on.
+/// to a successor.
 package struct OrphanedAliases: Hashable, Sendable {
     /// How long after the guest's end another one that takes its name counts as its successor.
     private static let successionSeconds: UInt64 = 7 * 86_400
@@ -36,8 +36,7 @@ extension OrphanedAliases {
     init?(of entry: GuestEntry, in state: ReplicatedState) {
         let guest = entry.guest
         let naming = state.settings.naming
-        guard state.rules.remembersAliases,
-            !guest.overrides.aliases.isEmpty || !guest.settings.aliases.isEmpty
+        guard !guest.overrides.aliases.isEmpty || !guest.settings.aliases.isEmpty
         else { return nil }
         let claims = entry.publication(under: naming, state.rules).claims
         let all = entry.assignedAliases(in: state) + claims.filter { $0.target != nil }.map(\.name)
@@ -71,7 +70,7 @@ extension [OrphanedAliases] {
 
 extension GuestEntry {
     /// The names of the aliases that the operator has set.
-    func assignedAliases(in state: ReplicatedState) -> [DomainName] {
+    package func assignedAliases(in state: ReplicatedState) -> [DomainName] {
         state.assignedNames(of: self).filter { guest.overrides.aliases.contains($0.text) }
             .map(\.name)
     }

@@ -27,13 +27,8 @@ extension ReplicatedState {
             }
             var gone = entry
             gone.goneAtSeconds = clockSeconds
-            if rules.awardsTogether {
-                // Other guests that claim its names and addresses get them now.
-                derive(gone, atSeconds: clockSeconds)
-            } else {
-                keep(gone, as: id)
-                schedule(id)
-            }
+            // Other guests that claim its names and addresses get them now.
+            derive(gone, atSeconds: clockSeconds)
         }
         return dropped == 0 ? .done : .dropped(reports: dropped)
     }
@@ -63,7 +58,7 @@ extension ReplicatedState {
         idsByNumber[id.vmid] = id
         var entry = guests[id] ?? GuestEntry(Guest(id: id, kind: report.guest.kind, node: ""))
         // The operator's overrides survive a restore, but are dropped if the guest was destroyed.
-        let isRestored = rules.awaitsRestoredGuests && before?.isRestored(as: report.guest) == true
+        let isRestored = before?.isRestored(as: report.guest) == true
         let isSameGuest = isRestored || before?.guest.id == id && entry.goneAtSeconds == nil
         let overrides = (isSameGuest ? before?.guest.overrides : nil) ?? GuestOverrides()
         if !isSameGuest { orphanAliases(of: id) }
@@ -75,18 +70,15 @@ extension ReplicatedState {
         let former = entry.guest
         let used = awaitsAddresses ? entry.usedAddresses : []
         let reported = entry.reported.updated(by: report, under: rules)
-        if rules.remembersLostIPv4 {
-            entry.past.ipv4Losses.recordChange(
-                reported, after: entry.reported, atSeconds: clockSeconds)
-        }
+        entry.past.ipv4Losses.recordChange(
+            reported, after: entry.reported, atSeconds: clockSeconds)
         entry.set(reported, overrides)
         entry.goneAtSeconds = nil
         entry.awaitedUntilSeconds = nil
         if former.stoppedAtSeconds == nil, let stop = entry.guest.stoppedAtSeconds {
             for address in entry.usedAddresses { devices.forget(at: address, before: stop) }
         }
-        guard rules.remembersGuests else { return derive(entry, atSeconds: clockSeconds) }
-        if rules.keepsSightings {
+        if rules.replay.keepsSightings {
             entry.past.recordStart(of: entry.guest, after: former, atSeconds: clockSeconds)
             keepSightings(ofNICsIn: former, thatLeave: entry.guest)
         }
@@ -101,17 +93,17 @@ extension ReplicatedState {
             recordSharedArrivals(at: &entry)
         }
         derive(entry, atSeconds: clockSeconds)
-        if rules.keepsSightings {
+        if rules.replay.keepsSightings {
             recordFurtherAddresses(of: entry.guest, after: former)
             reviewSightings(of: entry.guest)
         }
-        if rules.detectsTakeovers { recordTakeovers(around: id) }
+        recordTakeovers(around: id)
         guard case .observed = report.addresses else { return }
         recordDepartures(from: id)
         recordSharedDepartures(from: id)
     }
 
-    private var awaitsAddresses: Bool { rules.awaitsAddresses && !settings.ipamServers.isEmpty }
+    private var awaitsAddresses: Bool { !settings.ipamServers.isEmpty }
 
     /// Removes the guests whose grace time is over, and derives the claims of the others that are
     /// due.
@@ -181,12 +173,12 @@ extension ReplicatedState {
     private mutating func reportEndingsToBrake(
         of entry: GuestEntry, after former: Guest?, in claims: [StampedClaim]
     ) {
-        guard rules.endsAddresses, let former else { return }
+        guard let former else { return }
         let naming = settings.naming
         var lost = entry.guest.interfaces.flatMap { nic in
             nic.addressesBeforeMove.filter { !nic.has($0) }
         }
-        if rules.checksIPv6 { lost += entry.guest.lapsedIPv6(since: former) }
+        lost += entry.guest.lapsedIPv6(since: former)
         if !lost.isEmpty {
             zones.recordLosses(Set(lost.map(naming.selection.published)), in: claims)
         }
@@ -202,7 +194,6 @@ extension ReplicatedState {
     /// ends the fallback once they get that name. Called before the claims are committed to the
     /// zones.
     mutating func settleFallBacks() {
-        guard rules.derivesNames else { return }
         for (id, isBlocked) in zones.touchedHostNames.sorted(by: { $0.key < $1.key }) {
             let isTaken =
                 isBlocked && !sharedEntries(of: id).contains { zones.isRequested($0.name, by: id) }
@@ -215,7 +206,7 @@ extension ReplicatedState {
     /// Records that the operator changed an address record, CNAME record or alias at a name that a
     /// guest claims. `settleCededNames` processes these names.
     mutating func markEdited(at name: DomainName) {
-        guard rules.storesCededNames, !zones.guests(claiming: name).isEmpty else { return }
+        guard !zones.guests(claiming: name).isEmpty else { return }
         editedGuestNames.insert(name)
     }
 
@@ -223,12 +214,10 @@ extension ReplicatedState {
     /// each command, when guests no longer claim names that only moved to another domain.
     mutating func settleCededNames() {
         guard !editedGuestNames.isEmpty else { return }
-        setCededLabels(NameCessions.after(editing: editedGuestNames, in: self))
+        for (id, own) in NameCessions.after(editing: editedGuestNames, in: self) {
+            guests[id]?.cededLabels = own
+        }
         editedGuestNames = []
-    }
-
-    mutating func setCededLabels(_ labels: [GuestID: Set<String>]) {
-        for (id, own) in labels { guests[id]?.cededLabels = own }
     }
 
     /// Stores a guest, or removes it if `entry` is `nil`, and updates the indexes that contain it.
@@ -252,13 +241,13 @@ extension ReplicatedState {
             }
         }
         let isBack =
-            rules.probesDevices && former?.goneAtSeconds != nil && entry?.goneAtSeconds == nil
+            rules.replay.probesDevices && former?.goneAtSeconds != nil
+            && entry?.goneAtSeconds == nil
         if isBack || former?.guest.interfaces != entry?.guest.interfaces {
             indexMACAddresses(of: entry, after: former, as: id)
         }
         guard let former else { return }
-        // Before level 8, the sightings of a removed NIC end with it.
-        reviewSightings(of: rules.keepsSightings ? (entry ?? former).guest : former.guest)
+        reviewSightings(of: rules.replay.keepsSightings ? (entry ?? former).guest : former.guest)
     }
 
     private mutating func indexMACAddresses(
@@ -270,7 +259,7 @@ extension ReplicatedState {
         }
         for mac in entry?.guest.interfaces.compactMap(\.mac) ?? [] {
             guestsByMAC[mac, default: []].insert(id)
-            if !rules.keepsSightings { devices.forget(mac) }
+            if !rules.replay.keepsSightings { devices.forget(mac) }
         }
     }
 

@@ -62,7 +62,7 @@ extension ReplicatedState {
                 cause: ceded == nil ? .taken : .chosen, reason: reason, ceded: ceded)
         }
         // Without a usable name, no address is looked up in the mappings.
-        let counted = entry.verdicts(under: settings.naming, rules).filter {
+        let counted = entry.verdicts(under: settings.naming).filter {
             $0.isAccepted || $0.outcome == .withheld(.noMapping)
         }.filter {
             !entry.guest.awaitsIPv4(beside: $0.found)

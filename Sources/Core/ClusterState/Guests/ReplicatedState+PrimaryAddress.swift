@@ -14,7 +14,7 @@ extension ReplicatedState {
         guard !guest.isTemplate, !guest.settings.isIgnored,
             settings.naming.filter.objection(to: guest) == nil
         else { return nil }
-        let candidates = entry.verdicts(under: settings.naming, rules).compactMap { verdict in
+        let candidates = entry.verdicts(under: settings.naming).compactMap { verdict in
             let name = name(of: verdict.address, for: id)
             return name != nil || isReachable(guest, by: verdict)
                 ? (rank: entry.rank(of: verdict, isNamed: name != nil), verdict.address, name) : nil

@@ -63,8 +63,7 @@ extension ReplicatedState {
     /// The operator's entries that publish a guest's record in its place: they have the guest's
     /// name and address, and no different MAC address.
     func sharedEntries(of id: GuestID) -> [OwnEntry] {
-        guard rules.keepsEntriesWhole else { return [] }
-        return ownEntries(of: id).filter { entry in
+        ownEntries(of: id).filter { entry in
             zones.hostClaims(of: id).contains {
                 $0.name == entry.name && $0.address == entry.address.address
             }

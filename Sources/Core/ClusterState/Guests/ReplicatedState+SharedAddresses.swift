@@ -10,7 +10,7 @@ extension ReplicatedState {
     /// Marks a guest's new addresses as floating if they came from another guest by failover.
     /// Called before its claims are derived.
     func recordSharedArrivals(at entry: inout GuestEntry) {
-        guard rules.detectsFloatingAddresses, entry.guest.runState == .running else { return }
+        guard entry.guest.runState == .running else { return }
         let seen = entry.seenAddresses(under: settings.naming)
         for (address, network) in seen.sorted(by: { $0.key < $1.key })
         where entry.addressStamps[address] == nil {
@@ -28,7 +28,7 @@ extension ReplicatedState {
     /// Records as moved the shared addresses that this guest lost after they had already appeared
     /// on another guest.
     mutating func recordSharedDepartures(from id: GuestID) {
-        guard rules.detectsFloatingAddresses, let lost = guests[id]?.past.addresses else { return }
+        guard let lost = guests[id]?.past.addresses else { return }
         for (address, held) in lost.sorted(by: { $0.key < $1.key }) {
             for other in zones.guests(having: address) where other != id {
                 guard var entry = guests[other], entry.guest.runState == .running,
@@ -80,7 +80,7 @@ extension ReplicatedState {
     {
         let found = interface.addresses(of: address.family)
         guard found.count > 1 || found.first?.deviceMAC != nil else { return false }
-        return entry.selection(under: settings.naming, rules).isFloating(address, on: interface)
+        return entry.selection(under: settings.naming).isFloating(address, on: interface)
     }
 
     /// Whether the guest is running, recently lost the address, and keeps another in that network.

@@ -16,7 +16,7 @@ package struct JoinRequest: Hashable, Sendable {
 
     package init(
         node: NodeID, name: String, kind: Member.Kind = .full, addresses: [String] = [],
-        version: String = "", level: UInt32 = Level.v010
+        version: String = "", level: UInt32 = Level.v080
     ) {
         self.node = node
         self.name = name.cut(toOctets: Member.textLimitOctets)

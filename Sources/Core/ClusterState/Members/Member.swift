@@ -34,7 +34,7 @@ package struct Member: Hashable, Sendable {
     /// The public key that secrets are encrypted with for it: 32 octets (RFC 7748). Empty for a
     /// witness, and until the member has reported one.
     package internal(set) var sealingKey: [UInt8] = []
-    /// Its package was removed, and its agent has not run since. `false` before level 5.
+    /// Its package was removed, and its agent has not run since.
     package internal(set) var isUninstalled = false
 
     /// The longest name, version and address; the rest of a longer one is cut off.
@@ -47,7 +47,7 @@ package struct Member: Hashable, Sendable {
     /// Creates a member, which is a learner until the Raft configuration makes it a voter.
     package init(
         node: NodeID, replica: UInt64, name: String, kind: Kind = .full, addresses: [String] = [],
-        version: String = "", level: UInt32 = Level.v010, joinedAtSeconds: UInt64 = 0
+        version: String = "", level: UInt32 = Level.v080, joinedAtSeconds: UInt64 = 0
     ) {
         self.node = node
         self.replica = replica
@@ -76,7 +76,7 @@ package struct MemberReport: Hashable, Sendable {
     package let addresses: [String]
     /// The public key that secrets are encrypted with for it; empty for none.
     package let sealingKey: [UInt8]
-    /// Its package is being removed. From level 5 on.
+    /// Its package is being removed.
     package var isUninstalled = false
     /// The present name of its host; `nil` keeps the member's. From level 8 on.
     package var name: String?

@@ -6,7 +6,7 @@ package struct MembershipContext: Hashable, Sendable {
     package var member: Member?
     /// The node whose place and name the new member takes.
     package var replaced: NodeID?
-    /// Who asked for it; `nil` for what agents do by themselves, and below level 2.
+    /// Who asked for it; `nil` for what agents do by themselves.
     package var author: CommandAuthor?
 
     package init(

@@ -35,7 +35,7 @@ package struct AddedNetwork: Hashable, Sendable {
     }
 }
 
-/// Adds, changes or removes a network. From level 4 on.
+/// Adds, changes or removes a network.
 package struct NetworkChange: Hashable, Sendable {
     /// The network as the caller saw it; `nil` to add one.
     package let former: AddedNetwork?

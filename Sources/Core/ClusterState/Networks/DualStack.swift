@@ -16,7 +16,7 @@ package struct DualStack: Hashable, Sendable {
     /// A guest's pairs of networks. Omits IPv6 prefixes without a domain, which use IPv4's.
     package static func all(of entry: GuestEntry, in state: ReplicatedState) -> Set<DualStack> {
         let naming = state.settings.naming
-        let accepted = entry.verdicts(under: naming, state.rules).filter(\.isAccepted)
+        let accepted = entry.verdicts(under: naming).filter(\.isAccepted)
         let byInterface = Dictionary(grouping: accepted) { [$0.interface, $0.found.device] }
         var all: Set<DualStack> = []
         for verdicts in byInterface.values {

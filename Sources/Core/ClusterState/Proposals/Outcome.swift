@@ -1,4 +1,4 @@
-import Zones
+package import Zones
 
 /// The outcome of one command.
 package enum Outcome: Hashable, Sendable {
@@ -24,4 +24,4 @@ package enum Outcome: Hashable, Sendable {
 }
 
 /// The outcome of a command, and what happened to the zones.
-typealias CommandResult = (outcome: Outcome, changes: [ZoneChange])
+package typealias CommandResult = (outcome: Outcome, changes: [ZoneChange])

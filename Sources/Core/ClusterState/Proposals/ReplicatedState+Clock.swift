@@ -44,7 +44,7 @@ extension ReplicatedState {
     /// voters have reported, so that it is checked even after all hosts were off for a long time.
     mutating func advance(to seconds: UInt64) {
         let limit = majoritySeconds.map { $0.adding(Self.clockLeadSeconds) } ?? seconds
-        if rules.turnsClockBack, min(seconds, limit) > advancedSeconds.adding(Self.leapSeconds) {
+        if min(seconds, limit) > advancedSeconds.adding(Self.leapSeconds) {
             beforeLeapSeconds = advancedSeconds
         }
         advanceClockUnchecked(min(seconds, limit))

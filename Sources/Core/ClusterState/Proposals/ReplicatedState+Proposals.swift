@@ -10,8 +10,11 @@ extension ReplicatedState {
     }
 
     /// Applies a decoded proposal at a log index: its commands together, and at most once.
+    ///
+    /// - Parameter execute: carries out one command of the proposer.
     package mutating func apply(
-        _ proposal: Proposal, index: UInt64
+        _ proposal: Proposal, index: UInt64,
+        by execute: (inout Self, Command, NodeID) -> CommandResult = { $0.execute($1, by: $2) }
     ) throws(ClusterStateError) -> Applied {
         for command in proposal.commands {
             try check(command)
@@ -29,7 +32,7 @@ extension ReplicatedState {
         case .apply:
             for command in proposal.commands {
                 recordProposal(command, of: proposal.node)
-                let (outcome, changes) = execute(command, by: proposal.node)
+                let (outcome, changes) = execute(&self, command, proposal.node)
                 applied.steps.append(.init(command: command, outcome: outcome, changes: changes))
             }
             applied.firstIndex = index

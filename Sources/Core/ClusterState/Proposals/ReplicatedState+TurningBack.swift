@@ -8,7 +8,7 @@ import Zones
 extension ReplicatedState {
     /// Whether the state's time is well ahead of a time that most voters have just reported.
     package func isAhead(ofAgreed now: UInt64) -> Bool {
-        guard rules.turnsClockBack, advancedSeconds > now.adding(Self.clockLeadSeconds) else {
+        guard advancedSeconds > now.adding(Self.clockLeadSeconds) else {
             return false
         }
         let agreeing = members.values.count { member in
@@ -53,7 +53,7 @@ extension ReplicatedState {
         devices.turnClockBack(to: now)
         behindGuests.turnClockBack(to: now)
         zones.turnClockBack(to: now)
-        if rules.managesLeases { zones.dateKeyedSets(atSeconds: clockSeconds) }
+        zones.dateKeyedSets(atSeconds: clockSeconds)
     }
 
     /// Clamps the guests' timestamps to the clock after it was set back, and derives them again.

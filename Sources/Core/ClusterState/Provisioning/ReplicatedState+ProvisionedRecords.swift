@@ -14,7 +14,6 @@ extension ReplicatedState {
 extension ReplicatedState {
     /// Makes a record, or removes those of its name and type that were made this way.
     mutating func apply(_ provision: RecordProvision) -> Outcome {
-        guard rules.provisionsHosts else { return .refused(.levelUnsupported(.level(Level.v010))) }
         guard ProvisionedRecords.types.contains(provision.key.type),
             provision.data.map({ !$0.isEmpty && $0.count <= RecordProvision.dataLimitOctets })
                 ?? true,
@@ -77,7 +76,9 @@ extension ReplicatedState {
     /// Whether the existing set belongs to the guest that the new record's address is reserved for,
     /// as when Foreman changes the name or address of a running host.
     private func isOfSameHost(_ data: [UInt8], at key: RecordSetKey) -> Bool {
-        guard rules.sharesAddressTable, let mac = mac(behind: key, data) else { return false }
+        guard rules.replay.sharesAddressTable, let mac = mac(behind: key, data) else {
+            return false
+        }
         let occupants = zones.occupants(of: key.owner, losingTo: key.type)
         return !occupants.isEmpty && occupants.isSubset(of: guestsByMAC[mac] ?? [])
     }
@@ -102,7 +103,8 @@ extension ReplicatedState {
             key.type == .ptr
             ? IPAddress(reverseName: key.owner, by: rules) : IPAddress(octets: data)
         guard let address, key.type != .srv, key.type != .cname else { return nil }
-        let reserved = rules.sharesAddressTable ? reservations(of: ScopedAddress(address)) : []
+        let reserved =
+            rules.replay.sharesAddressTable ? reservations(of: ScopedAddress(address)) : []
         return claimTable.claim(on: ScopedAddress(address))?.key.mac
             ?? reserved.lazy.compactMap(\.key.mac).first
     }

@@ -51,7 +51,6 @@ extension ReplicatedState {
     /// - Parameter acceptsOffer: a claim on the address that was not confirmed counts as the
     ///   host's.
     mutating func reserve(_ wanted: Reservation, acceptsOffer: Bool) -> Outcome {
-        guard rules.provisionsHosts else { return .refused(.levelUnsupported(.level(Level.v010))) }
         let request = ClaimRequest(
             pool: wanted.pool, key: wanted.key, strategy: .exactly(wanted.address))
         if let refusal = wanted.objection ?? objection(to: request) { return .refused(refusal) }
@@ -142,7 +141,8 @@ extension ReplicatedState {
         if let mac = claim.key.mac, wanted.relatedMACs.contains(mac) { return true }
         // `objection` has checked that existing reservations are of the same host.
         let isReserved = !reservationTable.reservations(of: wanted.scopedAddress).isEmpty
-        let isOffer = claim.expiresAtSeconds != nil && (claim.isOffer || !rules.sharesAddressTable)
+        let isOffer =
+            claim.expiresAtSeconds != nil && (claim.isOffer || !rules.replay.sharesAddressTable)
         return isReserved || acceptsOffer && isOffer
     }
 

@@ -3,7 +3,7 @@ import Inventory
 // What DNS providers get of the zones that exist only for networks which commands added.
 
 extension ClusterSettings {
-    /// The settings as they were before level 5, which do not say who gets added zones, nor which
+    /// The settings as they were before 0.5.0, which do not say who gets added zones, nor which
     /// zone is the first.
     package var withoutZoneChoices: ClusterSettings {
         var settings = self

@@ -16,7 +16,7 @@ package struct ProviderSettings: Hashable, Sendable {
     package var view: ProviderView?
 
     /// Whether the provider also gets the zones of networks added by command, as it does when no
-    /// list limits its zones; `nil` in settings from before level 5.
+    /// list limits its zones; `nil` in settings from before 0.5.0.
     package var getsAddedZones: Bool?
 
     package init(
@@ -42,7 +42,7 @@ package struct ProviderLedger: Hashable, Sendable {
     /// The provider's address that the ledger is for.
     package internal(set) var address = ""
     /// What is known of the provider's zones, by the provider's name for them.
-    package internal(set) var zones: [String: ProviderZone] = [:]
+    package var zones: [String: ProviderZone] = [:]
     /// The ownership marks that the provider cannot store, in the form they would have there.
     package internal(set) var marks: [RecordSetKey: String] = [:]
     /// The zones that a network command removed, and former domains that have ended, while
@@ -86,7 +86,7 @@ package struct ProviderZone: Hashable, Sendable {
     package internal(set) var approvedAtSeconds: UInt64?
     /// Whether names added by an upgrade still await approval. In an approved zone only those names
     /// wait; otherwise the whole zone does.
-    package internal(set) var awaitsAddedNames = false
+    package var awaitsAddedNames = false
     /// Whether our records in the zone were removed along with an added network. The approval is
     /// kept for an undo.
     var isEmptied = false

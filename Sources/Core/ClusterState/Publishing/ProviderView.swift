@@ -32,8 +32,8 @@ package struct ProviderView: Hashable, Sendable {
 
     /// Whether `zones` names a zone of the provider. PTR records go into whichever reverse zone
     /// holds them there, so that one need not be named exactly.
-    func lists(_ zone: DomainName, by rules: DerivationRules) -> Bool {
-        guard zone.isReverse, rules.nestsListedReverseZones else { return zones.contains(zone) }
+    func lists(_ zone: DomainName) -> Bool {
+        guard zone.isReverse else { return zones.contains(zone) }
         return zones.contains { $0.isAtOrBelow(zone) || zone.isAtOrBelow($0) }
     }
 

@@ -2,44 +2,12 @@ package import Inventory
 import Records
 import Zones
 
-// Level 3 gives names to guests that had none. A provider's zone belongs to somebody else, who has
-// approved other names: there, the added ones wait for `pipamctl plan apply`.
-
 extension ReplicatedState {
-    /// Makes the names that the upgrade to level 3 adds wait for approval at providers. Flags the
-    /// guests that gain a name, and those without one, since their next report may include a NIC
-    /// that was left out so far. Called after the level rose.
-    mutating func awaitAddedNames() {
-        var isAwaited = false
-        for name in providers.keys.sorted() {
-            for (zone, known) in providers[name]?.zones ?? [:] where known.approvedAtSeconds != nil
-            {
-                providers[name]?.zones[zone]?.awaitsAddedNames = true
-                isAwaited = true
-            }
-        }
-        guard isAwaited else { return }
-        for id in guests.keys.sorted() {
-            guard let entry = guests[id] else { continue }
-            let former = formerNames(of: entry)
-            guests[id]?.isNamedByUpgrade =
-                former.isEmpty || !former.isSuperset(of: entry.nameStamps.keys)
-        }
-    }
-
-    /// Whether a guest that existed before the cluster rose to level 3 has the name only by the new
-    /// rules.
+    /// Whether an upgrade may have given a guest the name. A provider's zone belongs to somebody
+    /// else, who has approved other names: there, it waits for `pipamctl plan apply`.
     package func isAddedByUpgrade(_ name: DomainName) -> Bool {
         let holders = zones.occupants(of: name).compactMap { guests[$0] }
-        return !holders.isEmpty
-            && holders.allSatisfy { $0.isNamedByUpgrade && !formerNames(of: $0).contains(name) }
-    }
-
-    /// The names that a guest would claim at level 2.
-    private func formerNames(of entry: GuestEntry) -> Set<DomainName> {
-        var entry = entry
-        entry.guest = entry.guest.judgedByNames
-        return Set(entry.publication(under: settings.naming, .levelTwo).claims.map(\.name))
+        return !holders.isEmpty && holders.allSatisfy(\.isNamedByUpgrade)
     }
 }
 
@@ -70,7 +38,7 @@ extension ReplicatedState {
         return Set(left.keys)
     }
 
-    /// Requires approval for the zones that a provider gets only because of the upgrade to level 5.
+    /// Requires approval for the zones that a provider gets only because of an upgrade.
     /// Called before `new` is put in force.
     mutating func awaitAddedZones(under new: ClusterSettings) {
         for (name, provider) in settings.providers
@@ -85,7 +53,7 @@ extension ReplicatedState {
     /// Notes the zones that go with added networks, so that their records are removed at providers.
     /// Those of the file's zones stay there. Called before `new` is put in force.
     mutating func beginLeaving(under new: ClusterSettings, _ resolved: ZoneSettings) {
-        guard rules.publishesAddedZones, let all = try? settings.resolvedZones(by: rules),
+        guard let all = try? settings.resolvedZones(by: rules),
             let file = try? fileSettings.resolvedZones(by: rules)
         else { return }
         let apexes = { (zones: ZoneSettings) in Set(zones.forward + zones.reverse.map(\.apex)) }

@@ -49,7 +49,7 @@ extension ReplicatedState {
         shown.comment = guest.isCommentWithheld ? nil : guest.comment
         let names = names(of: publication, id)
         let verdicts = Dictionary(
-            grouping: entry.verdicts(under: settings.naming, rules).filter(\.isShown),
+            grouping: entry.verdicts(under: settings.naming).filter(\.isShown),
             by: \.interface)
         let interfaces = guest.interfaces.filter { !$0.isOtherNIC || verdicts[$0.key] != nil }
         shown.interfaces = interfaces.map { interface in

@@ -43,7 +43,7 @@ extension ReplicatedState {
     package func concernsOurZones(_ zone: String, at provider: String) -> Bool {
         guard let name = DomainName(zone) else { return false }
         if let view = settings.providers[provider]?.view, !view.zones.isEmpty,
-            !view.lists(name, by: rules)
+            !view.lists(name)
         {
             return false
         }
@@ -104,7 +104,7 @@ extension ReplicatedState {
                     })
                 // The new zone may lack a delegation that the zone around it had.
                 if before[change.apex] == nil { markPending(zones.delegation(of: change.apex)) }
-            } else if rules.separatesZones, let former = before[change.apex] {
+            } else if let former = before[change.apex] {
                 // The zone around it may have had glue at these names, which is published only now.
                 markPending(former.keys(differentFrom: nil))
                 endFormerNames(of: former, at: change.apex)
@@ -280,7 +280,11 @@ extension ReplicatedState {
     /// Pauses or resumes publishing. Resuming marks everything pending, as providers may differ.
     mutating func pausePublishing(_ isPaused: Bool) {
         isPublishingPaused = isPaused
-        guard !isPaused else { return }
+        if !isPaused { markAllPending() }
+    }
+
+    /// Has all record sets and guests compared with what providers have.
+    package mutating func markAllPending() {
         let keys = zones.contents.map(\.key).filter(zones.isForProviders)
         for name in settings.providers.keys.sorted() { markPending(keys, to: name) }
         markPendingForIPAM(guests.keys)

@@ -129,7 +129,6 @@ extension ReplicatedState {
         let aliases = Set(targets.map(\.owner)).sorted().flatMap(zones.aliases)
         guard !aliases.isEmpty else { return }
         for name in names.sorted() { markPending(aliases, to: name) }
-        guard rules.endsAddresses else { return }
         let sighted = targets.filter { zones.origins.isSighting($0) == true }
         for alias in sighted.map(\.owner).flatMap(zones.aliases) {
             for name in names where providers[name]?.pending[alias] != nil {

@@ -69,7 +69,7 @@ extension Refusal: CustomStringConvertible {
             .beyondRights(let flaw), .outsideZone(let flaw):
             "\(flaw)"
         case .addressTaken(let what), .nameTaken(let what), .heldByOther(let what): "\(what)"
-        case .restored(let reason, _):
+        case .restored(let reason):
             "refused (\(reason)) while this host was catching up; try again for the details"
         }
     }
@@ -80,12 +80,10 @@ extension Refusal: CustomStringConvertible {
         switch self {
         case .held(let subject): "\(subject)"
         case .inUse(let vmid): "\(vmid)"
-        default: legacyHolder
+        default: nil
         }
     }
 }
-
-// Levels 1 to 4 store the phrases below. Before you reword one, copy it to Refusal+Legacy.swift.
 
 extension Refusal.Subject: CustomStringConvertible {
     private static let listLimit = 5
@@ -94,7 +92,6 @@ extension Refusal.Subject: CustomStringConvertible {
         switch self {
         case .member(let name): name
         case .node(let node): "\(node)"
-        case .someMember: "a member"
         case .level(let level): "level \(level)"
         case .pool(let pool, let range):
             "\(pool)" + (range.map { ", \($0.first) to \($0.last)" } ?? "")

@@ -137,7 +137,7 @@ extension Refusal {
         case .nameInUse: .nameInUse
         case .nameMissing: .nameMissing
         case .allocationLost: .allocationLost
-        case .restored(let reason, _): reason
+        case .restored(let reason): reason
         }
     }
 }

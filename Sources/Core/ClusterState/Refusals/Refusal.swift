@@ -63,20 +63,19 @@ package indirect enum Refusal: Error, Hashable, Sendable {
     case nameInUse(DomainName)
     case nameMissing(DomainName)
     case allocationLost
-    /// A refusal that was read from a snapshot, which does not keep its values. `legacyDetail` is
-    /// the text that levels 1 to 4 stored, and empty from level 5 on.
-    case restored(Reason, legacyDetail: String)
+    /// A refusal that was read from a snapshot, which does not keep its values.
+    case restored(Reason)
 
-    /// The address of a refusal with the reason `excluded`. Snapshots of every level keep it.
+    /// The address of a refusal with the reason `excluded`. Snapshots keep it.
     package var excludedAddress: IPAddress? {
-        if case .excluded(let address, _) = self { address } else { legacyExcludedAddress }
+        if case .excluded(let address, _) = self { address } else { nil }
     }
 }
 
 extension Refusal {
     /// Who or what a refusal is about.
     package enum Subject: Hashable, Sendable {
-        case someMember, othersAtServer, someRecord, zoneOfRecords
+        case othersAtServer, someRecord, zoneOfRecords
         case member(String)
         case node(NodeID)
         case level(UInt32)

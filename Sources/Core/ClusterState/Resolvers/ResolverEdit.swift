@@ -1,6 +1,6 @@
 import Inventory
 
-/// A change of `WatchedResolvers` that the operator asks for. From level 6 on.
+/// A change of `WatchedResolvers` that the operator asks for.
 package enum ResolverEdit: Hashable, Sendable {
     case watch(WatchedResolver)
     case unwatch(WatchedResolver)

@@ -1,7 +1,7 @@
 package import Inventory
 import Zones
 
-/// A resolver that the leader checks. From level 6 on.
+/// A resolver that the leader checks.
 package struct WatchedResolver: Hashable, Sendable {
     package let endpoint: Endpoint
     /// The zones that the resolver is expected to resolve: those that once passed a check, and

@@ -30,6 +30,12 @@ extension ReplicatedState {
     ///
     /// - Parameter number: identifies this restore.
     package func restoringCommands(as number: UInt64) -> [Command.Body] {
+        let parts = stagingCommands(as: number)
+        return parts + [.restoreBackup(number, parts: UInt32(parts.count))]
+    }
+
+    /// The commands that store this state in the log, part by part.
+    func stagingCommands(as number: UInt64) -> [Command.Body] {
         var writer = snapshotChunks()
         var commands: [Command.Body] = []
         while let octets = writer.next() {
@@ -37,7 +43,7 @@ extension ReplicatedState {
                 .stageBackup(
                     BackupPart(number: number, place: UInt32(commands.count), octets: octets)))
         }
-        return commands + [.restoreBackup(number, parts: UInt32(commands.count))]
+        return commands
     }
 
     mutating func stage(_ part: BackupPart) -> Outcome {
@@ -52,20 +58,38 @@ extension ReplicatedState {
         return .done
     }
 
-    /// Continues from the backup whose parts have come.
-    mutating func restoreBackup(_ number: UInt64, parts: UInt32) -> CommandResult {
-        guard let stage = backupStage, stage.has(parts, of: number) else {
-            return (.refused(.backupLost), [])
-        }
+    /// Reads the state whose parts have come, and forgets them.
+    package mutating func takeStage(_ number: UInt64, parts: UInt32, by reader: SnapshotReader)
+        throws(Refusal) -> ReplicatedState
+    {
+        guard let stage = backupStage, stage.has(parts, of: number) else { throw .backupLost }
         backupStage = nil
-        var reader = SnapshotReader(knownLevels: knownLevels.lowerBound...level)
-        let backup: ReplicatedState
+        var reader = reader
         do {
             for part in stage.parts { try reader.append(part.octets) }
-            backup = try reader.finish()
+            return try reader.finish()
         } catch {
-            return (.refused(.unusableBackup(.unreadable(error))), [])
+            throw .unusableBackup(.unreadable(error))
         }
+    }
+
+    /// The level of the backup whose parts are coming; `nil` if there is none, or it is unreadable.
+    package var stagedLevel: UInt32? {
+        backupStage?.parts.first.flatMap { SnapshotReader.level(in: $0.octets) }
+    }
+
+    /// Continues from the backup whose parts have come.
+    mutating func restoreBackup(_ number: UInt64, parts: UInt32) -> CommandResult {
+        do {
+            let reader = SnapshotReader(knownLevels: knownLevels.lowerBound...level)
+            return restore(from: try takeStage(number, parts: parts, by: reader))
+        } catch {
+            return (.refused(error), [])
+        }
+    }
+
+    /// Continues from a backup of this level or the one before.
+    package mutating func restore(from backup: ReplicatedState) -> CommandResult {
         if let refusal = objection(toRestoring: backup) { return (.refused(refusal), []) }
         guard backup.cluster == cluster else {
             return (.refused(.unusableBackup(.otherCluster)), [])

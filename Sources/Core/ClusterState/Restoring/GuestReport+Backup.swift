@@ -3,7 +3,7 @@ import Inventory
 extension GuestReport {
     /// Adds what only a restored backup knows: the leases, and each NIC's addresses of an IP
     /// version of which the new cluster has learnt nothing else.
-    mutating func complete(from backup: Guest, by rules: DerivationRules, atSeconds now: UInt64) {
+    mutating func complete(from backup: Guest, atSeconds now: UInt64) {
         let isUnseen = !guest.hasBeenObserved
         var isUnchanged = true
         for (index, var nic) in guest.interfaces.enumerated() {
@@ -11,7 +11,7 @@ extension GuestReport {
                 backup.interfaces.first(where: nic.isSameNIC) ?? GuestInterface(key: nic.key)
             // The backup's IPv6 addresses belong to the link that the NIC was on.
             let hasMoved =
-                rules.followsMoves && !former.addresses.isEmpty
+                !former.addresses.isEmpty
                 && !nic.hasConfiguredLink(of: former)
             let families = (hasMoved ? [.ipv4] : AddressFamily.allCases).filter {
                 isUnseen && !nic.contradicts(former, family: $0)
@@ -31,10 +31,8 @@ extension GuestReport {
                 nic.ended = former.ended.filter { isKept($0.found.address.address) }
             }
             var leased = nic.numbers
-            if rules.rechecksIPv6 {
-                nic.guestName = nic.guestName ?? former.guestName
-                leased.formUnion(nic.ended.map(\.found.address.address))
-            }
+            nic.guestName = nic.guestName ?? former.guestName
+            leased.formUnion(nic.ended.map(\.found.address.address))
             nic.leases = leased.sorted().compactMap {
                 nic.lease(of: $0) ?? former.lease(of: $0)
             }

@@ -89,7 +89,7 @@ extension ReplicatedState {
     /// Whether a claim is an open offer, and a backup has confirmed its address for the same key in
     /// another pool. A restore then keeps the backup's claim, which does not expire.
     private func yields(_ claim: Claim, to backup: ReplicatedState) -> Bool {
-        guard rules.restoresOverlappingClaims, claim.isOffer, claim.expiresAtSeconds != nil,
+        guard rules.replay.restoresOverlappingClaims, claim.isOffer, claim.expiresAtSeconds != nil,
             let confirmed = backup.claim(on: claim.scopedAddress)
         else { return false }
         return confirmed.key == claim.key && confirmed.pool != claim.pool
@@ -149,7 +149,7 @@ extension ReplicatedState {
         if rules.knowsOwnCopies {
             transferVerdicts = present.transferVerdicts
             transferVerdicts.resume(from: saved, after: present.zones, among: zones)
-        } else if rules.guardsSignedCopies {
+        } else {
             transferVerdicts = present.transferVerdicts.restoring(zones)
         }
     }
@@ -157,17 +157,9 @@ extension ReplicatedState {
     /// Carries the running cluster's members, Raft position, secrets and hosts over into the
     /// restored state.
     private mutating func keepMembership(of present: ReplicatedState) {
-        index = present.index
-        leaderTerm = present.leaderTerm
-        knownLevels = present.knownLevels
-        members = present.members
-        voters = present.voters
-        learners = present.learners
-        pendingJoins = present.pendingJoins
-        replaceable = present.replaceable
-        formerMembers = present.formerMembers
-        ledgers = present.ledgers
-        secrets = present.secrets
+        keepLog(of: present)
+        replay = present.replay
+        adoptionIndex = present.adoptionIndex
         beforeLeapSeconds = present.beforeLeapSeconds
         backupStage = nil
         staticIndex.stages = [:]
@@ -175,7 +167,7 @@ extension ReplicatedState {
         lastSettingsVersion = present.lastSettingsVersion + 1
         settingsVersion = lastSettingsVersion
         guard !present.hosts.isEmpty else { return }
-        let former = present.rules.endsAddresses ? links : [:]
+        let former = links
         hosts = present.hosts
         links = present.links
         // A prefix that nobody knows would never end, nor would the backup's addresses in it.
@@ -226,7 +218,7 @@ extension ReplicatedState {
     /// Merges the running cluster's guests into the restored state as newer reports. Marks the
     /// backup's other guests as awaited, since they may not have been restored yet.
     private mutating func keepGuests(of present: ReplicatedState) {
-        for id in rules.awaitsRestoredGuests ? guests.keys.sorted() : [] {
+        for id in guests.keys.sorted() {
             guard var entry = guests[id], entry.goneAtSeconds == nil || entry.isMissing else {
                 continue
             }
@@ -243,10 +235,8 @@ extension ReplicatedState {
             var report = GuestReport(
                 guest: guest,
                 addresses: isSeen ? .observed : .unknown(reason: guest.addressProblem ?? .stopped))
-            if rules.endsAddresses, let backup = guests[id]?.reported {
-                report.complete(from: backup, by: rules, atSeconds: clockSeconds)
-            } else if rules.weighsEvidence {
-                report.joinHearing(with: guests[id]?.reported)
+            if let backup = guests[id]?.reported {
+                report.complete(from: backup, atSeconds: clockSeconds)
             }
             store(report)
             guard var kept = guests[id] else { continue }
@@ -269,7 +259,7 @@ extension ReplicatedState {
         // All are chosen before any is added, since their order differs from host to host.
         let kept = staying.filter { claim in
             guard let known = self.claim(of: claim.key, in: claim.pool) else { return true }
-            if present.rules.restoresOverlappingClaims, known.address != claim.address {
+            if present.rules.replay.restoresOverlappingClaims, known.address != claim.address {
                 return true
             }
             // An offer does not take back what was confirmed.
@@ -333,23 +323,6 @@ extension ReplicatedState {
         }
         for (name, ledger) in guestLedgers { markPending(Array(ledger.pending.keys), to: name) }
         markPendingForIPAM(guests.keys)
-    }
-}
-
-extension GuestReport {
-    /// Takes the addresses learnt from a guest's traffic from the backup, unless the new cluster
-    /// has observed the guest itself. Used before level 5.
-    fileprivate mutating func joinHearing(with backup: Guest?) {
-        let isHeard = { (found: GuestAddress) in found.origin == .heard || found.isGivenUp }
-        isChosen = guest.interfaces.contains { $0.addresses.contains(where: isHeard) }
-        guard !isChosen, !guest.hasBeenObserved else { return }
-        for (index, interface) in guest.interfaces.enumerated() where interface.addresses.isEmpty {
-            guard let former = backup?.interfaces.first(where: interface.isSameNIC) else {
-                continue
-            }
-            guest.interfaces[index].addresses = former.addresses.filter { $0.origin == .heard }
-            guest.interfaces[index].heard = former.heard
-        }
     }
 }
 

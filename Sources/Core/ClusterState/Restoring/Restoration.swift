@@ -53,7 +53,7 @@ extension ReplicatedState {
             guard allocationTable.allocations.count < ClaimTable.limit else { break }
             allocationTable.put(allocation)
         }
-        let settled = rules.sharesAddressTable && !restoration.claims.isEmpty ? commitZones() : []
+        let settled = !restoration.claims.isEmpty ? commitZones() : []
         let changes = zones.goOn(above: restoration.serials, atSeconds: clockSeconds)
         markPending(changes)
         return (.done, settled + changes)

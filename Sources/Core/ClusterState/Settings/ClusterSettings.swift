@@ -10,7 +10,7 @@ package struct ClusterSettings: Hashable, Sendable {
     /// The settings of the zones that do not follow from the others here; `resolvedZones` adds the
     /// rest.
     package var zones = ZoneSettings()
-    /// The zone that the file names first; `nil` if `naming.zones` begins with it. From level 5 on.
+    /// The zone that the file names first; `nil` if `naming.zones` begins with it.
     package var firstZone: DomainName?
     /// The networks that reverse zones are made for.
     package var reverseNetworks: [CIDR] = []
@@ -49,7 +49,7 @@ package struct ClusterSettings: Hashable, Sendable {
         resolved.forward = naming.zones
         resolved.reverse = try ReverseZone.covering(
             reverseNetworks, isClassless: isClassless,
-            named: rules.namesClasslessZones ? classlessZones : [], by: rules)
+            named: rules.namesClasslessZones ? classlessZones : [])
         resolved.reservedNames = rules.guardsDiscoveryNames ? naming.reservedNames : []
         resolved.brake = brake
         resolved.isForProviders = !providers.isEmpty
@@ -57,7 +57,7 @@ package struct ClusterSettings: Hashable, Sendable {
         // only if the view includes name servers.
         resolved.publishesHosts =
             providers.allSatisfy { $0.value.view.map { !$0.hasNameServers } ?? false }
-            || (rules.namesHostsBesideProviders && zones.nameServers.isEmpty)
+            || zones.nameServers.isEmpty
         return resolved
     }
 }

@@ -39,7 +39,8 @@ extension ReplicatedState {
         guard let waiting, result.outcome.refusal == nil else { return result }
         let isHeld = pendingSettings != nil
         let rebased = changes.map {
-            rules.amendsNetworks ? $0.rebased(onto: waiting.settings, from: given) : $0
+            rules.replay.rebasesNetworkChanges
+                ? $0.rebased(onto: waiting.settings, from: given) : $0
         }
         let rest = replaceSettings(by: rebased.reduce(waiting.settings) { $0.applying($1) })
         return (isHeld ? rest.outcome : result.outcome, result.changes + rest.changes)
@@ -56,7 +57,7 @@ extension ReplicatedState {
 
     private func objection(to change: NetworkChange) -> Refusal? {
         let added = givenSettings.addedNetworks
-        guard rules.addsNetworks, givenSettings.subject(of: change) == change.former
+        guard givenSettings.subject(of: change) == change.former
         else { return .networkChanged(name: change.name) }
         guard let new = change.new else { return nil }
         if let other = added.first(where: { $0 != change.former && new.clashes(with: $0.network) })
@@ -138,16 +139,11 @@ extension ReplicatedState {
     }
 
     /// Derives every zone again.
-    ///
-    /// - Parameter sightings: see `ZoneSet.configure`.
-    mutating func rederive(believing sightings: Set<RecordSetKey>? = nil) -> [ZoneChange] {
-        rederive(resolvedSettings, believing: sightings)
-    }
+    mutating func rederive() -> [ZoneChange] { rederive(resolvedSettings) }
 
-    private mutating func rederive(
-        _ resolved: ZoneSettings, believing sightings: Set<RecordSetKey>? = nil,
-        after change: SettingsChange? = nil
-    ) -> [ZoneChange] {
+    private mutating func rederive(_ resolved: ZoneSettings, after change: SettingsChange? = nil)
+        -> [ZoneChange]
+    {
         for id in guests.keys.sorted() {
             derive(id)
         }
@@ -157,7 +153,7 @@ extension ReplicatedState {
         regroupStatics(under: resolved)
         let before = zones.zones
         let changes = zones.configure(
-            resolved, hosts: hostNames(under: settings), believing: sightings,
+            resolved, hosts: hostNames(under: settings),
             after: change, atSeconds: clockSeconds)
         markPending(changes, since: before)
         return changes
@@ -195,7 +191,7 @@ extension ReplicatedState {
     /// The domain for hosts outside mapped networks under new settings. It stays the same while a
     /// zone holds it; otherwise it becomes its networks' new domain, or the file's first zone.
     private func hostDomain(under new: ClusterSettings) -> DomainName? {
-        guard rules.keepsHostDomain else { return new.naming.zones.first }
+        guard rules.replay.keepsHostDomain else { return new.naming.zones.first }
         if let hostDomain, new.naming.zone(of: hostDomain) != nil { return hostDomain }
         let networks = settings.naming.mappings.filter { $0.domain == hostDomain }.flatMap(
             \.networks)
@@ -205,7 +201,7 @@ extension ReplicatedState {
 
     /// Updates `hostDomain`. Called before new settings take effect, and when the level has risen.
     mutating func settleHostDomain(under new: ClusterSettings) {
-        guard rules.keepsHostDomain else { return }
+        guard rules.replay.keepsHostDomain else { return }
         hostDomain = hostDomain ?? settings.naming.zones.first
         hostDomain = hostDomain(under: new)
     }
@@ -227,7 +223,7 @@ extension ReplicatedState {
         }
         for move in zones.staticMoves(under: resolved) { regrouped.moveSet(move) }
         trial.adopt(regrouped.statics)
-        if rules.keepsProvisionedNames { trial.adopt(zones.provisioned) }
+        trial.adopt(zones.provisioned)
         for (id, var entry) in guests {
             let claims = entry.derive(
                 under: new.naming, rules, nowSeconds: clockSeconds, order: order)
@@ -240,13 +236,11 @@ extension ReplicatedState {
         return zones.zones.filter { $0.key != zones.catalog }.compactMapValues { zone in
             var lost = zone.names.subtracting(kept).subtracting(
                 zones.placeholderNames(in: zone.apex))
-            if rules.chargesOwnRemovals {
-                // The brake cannot go on holding a guest's name whose zone leaves.
-                lost.subtract(
-                    zones.heldNames(in: zone.apex).filter {
-                        trial.zones[zone.apex] != nil || zones.address(ofPointer: $0) != nil
-                    })
-            }
+            // The brake cannot go on holding a guest's name whose zone leaves.
+            lost.subtract(
+                zones.heldNames(in: zone.apex).filter {
+                    trial.zones[zone.apex] != nil || zones.address(ofPointer: $0) != nil
+                })
             return lost.isEmpty ? nil : lost.sorted()
         }
     }
@@ -256,7 +250,7 @@ extension ReplicatedState {
     /// The names of the hosts in the zone that exists before anybody configures networks or a
     /// domain. Nobody chose them, so they go without approval.
     private var firstHostNames: Set<DomainName> {
-        guard rules.letsFirstZoneGo, settings.naming.mappings.isEmpty,
+        guard settings.naming.mappings.isEmpty,
             let privateUse = DomainName("internal")
         else { return [] }
         let names = hostNames(under: settings).map(\.name)

@@ -17,7 +17,7 @@ extension ReplicatedState {
         guard zones.signed[apex] != nil else {
             return (.refused(.notSigned(apex)), [])
         }
-        if rules.guardsSignedCopies, !rules.knowsOwnCopies, zones.isServedSigned(apex) {
+        if !rules.knowsOwnCopies, zones.isServedSigned(apex) {
             transferVerdicts.byZone[apex] = .allowed
         }
         return (.done, zones.unsign(apex, atSeconds: clockSeconds))

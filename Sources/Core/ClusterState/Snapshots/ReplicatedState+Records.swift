@@ -16,7 +16,7 @@ extension ReplicatedState {
         records += members.sorted { $0.key < $1.key }.map { .member($1.message) }
         records += pendingJoins.sorted { $0.key < $1.key }.map { .pendingJoin($1.message) }
         records += ledgers.sorted { $0.key < $1.key }.map { node, ledger in
-            .proposals(ledger.message(for: node, by: rules))
+            .proposals(ledger.message(for: node))
         }
         return records + secrets.map { .secret($0.message) }
     }
@@ -51,6 +51,7 @@ extension ReplicatedState {
         message.zoneLineages = transferVerdicts.lineageMessages
         message.removedKeys = removedKeys.messages
         message.awaitedProviders = awaitedProviders.sorted()
+        message.adoptionIndex = adoptionIndex ?? 0
         message.orderOffset = orderOffset
         message.beforeLeapSeconds = beforeLeapSeconds
         if let hostDomain { message.hostDomain = hostDomain.description }
@@ -107,7 +108,7 @@ extension ReplicatedState {
 
     /// Loads the fields of a snapshot's header into the state.
     mutating func load(_ header: MessageSnapshotHeader) throws(ClusterStateError) {
-        guard knownLevels.contains(header.level) else {
+        guard header.level <= knownLevels.upperBound else {
             throw .levelTooHigh(header.level, supported: knownLevels.upperBound)
         }
         index = header.index
@@ -142,6 +143,7 @@ extension ReplicatedState {
         transferVerdicts = try TransferVerdicts(header.transferVerdicts, header.zoneLineages)
         removedKeys = RemovedKeys(header.removedKeys)
         awaitedProviders = Set(header.awaitedProviders)
+        adoptionIndex = header.adoptionIndex == 0 ? nil : header.adoptionIndex
         orderOffset = header.orderOffset
         beforeLeapSeconds = header.beforeLeapSeconds
         if header.hasHostDomain {

@@ -1,5 +1,5 @@
 import ClusterMessages
-import Inventory
+package import Inventory
 import Records
 import Zones
 
@@ -25,9 +25,23 @@ package struct SnapshotReader {
     private var signedApex: DomainName?
     private var provisioned = ProvisionedRecords()
     private var statics: [(set: RecordSet, outer: DomainName?, note: StaticNote)] = []
+    private let replayRules: ((UInt32) -> ReplayRules)?
 
-    package init(knownLevels: ClosedRange<UInt32> = DerivationRules.knownLevels) {
+    /// - Parameter replayRules: gives the rules for a snapshot below `knownLevels`, which is
+    ///   refused without them.
+    package init(
+        knownLevels: ClosedRange<UInt32> = DerivationRules.knownLevels,
+        replayRules: ((UInt32) -> ReplayRules)? = nil
+    ) {
         state = ReplicatedState(knownLevels: knownLevels)
+        self.replayRules = replayRules
+    }
+
+    /// The level in the first chunk of a snapshot; `nil` if it cannot be read.
+    static func level(in chunk: [UInt8]) -> UInt32? {
+        var reader = SnapshotReader { _ in ReplayRules() }
+        try? reader.append(chunk)
+        return reader.count > 0 ? reader.state.level : nil
     }
 
     /// Parses the next chunk. The reader is unusable after an error.
@@ -94,7 +108,7 @@ extension SnapshotReader {
         guard let record = message.record else { throw .unknownField(what: "the snapshot") }
         try order(record)
         switch record {
-        case .header(let header): try state.load(header)
+        case .header(let header): try load(header)
         case .member(let message):
             let member = try Member(message)
             state.members[member.node] = member
@@ -158,6 +172,12 @@ extension SnapshotReader {
             if state.guests.isEmpty { state.zones = ZoneSet(serials: serials) }
             hasEnded = true
         }
+    }
+
+    private mutating func load(_ header: MessageSnapshotHeader) throws(ClusterStateError) {
+        try state.load(header)
+        guard header.level < state.knownLevels.lowerBound else { return }
+        state.replay = try FieldReading.valid(replayRules?(header.level), "snapshot.level")
     }
 
     private mutating func load(_ message: MessageRecordStage) throws(ClusterStateError) {

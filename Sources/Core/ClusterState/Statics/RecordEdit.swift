@@ -37,13 +37,12 @@ package struct RecordEdit: Hashable, Sendable {
     /// The changes, no key twice.
     package let changes: [Change]
     /// Whether to take the names from guests that have them, instead of refusing the edit.
-    package let takesNames: Bool
-    /// The zone that all sets are given in; `nil` for the zone that each name belongs to. From
-    /// level 2 on.
+    package var takesNames: Bool
+    /// The zone that all sets are given in; `nil` for the zone that each name belongs to.
     package let zone: DomainName?
-    /// The changes are from a zone file, and can be undone together. From level 2 on.
+    /// The changes are from a zone file, and can be undone together.
     package let isImport: Bool
-    /// Records written with update keys that are removed too, one item per key. From level 5 on.
+    /// Records written with update keys that are removed too, one item per key.
     package var keyed: [KeyedRemoval] = []
 
     /// Creates an edit. `isImport` requires a `zone`.
@@ -73,8 +72,8 @@ package struct ZoneImport: Hashable, Sendable {
     /// matter.
     package let base: UInt64?
     /// Whether to take the names from guests that have them, instead of refusing the import.
-    package let takesNames: Bool
-    /// The name of the update key that gets the DHCP leases among the sets. From level 5 on.
+    package var takesNames: Bool
+    /// The name of the update key that gets the DHCP leases among the sets.
     package var leaseKey: String?
 
     package init(
@@ -97,7 +96,7 @@ package struct ZoneReversal: Hashable, Sendable {
     /// The version of the change that was shown; `nil` if that does not matter.
     package let version: UInt64?
     /// Whether restored records take their names back from guests that have them by now.
-    package let takesNames: Bool
+    package var takesNames: Bool
 
     package init(_ apex: DomainName, version: UInt64? = nil, takesNames: Bool = false) {
         self.apex = apex

@@ -55,9 +55,9 @@ extension ReplicatedState {
             let isSame = zones.statics[place] == former.set
             plan.changes[former.key] = isSame ? nil : .some(former.set)
         }
-        plan.scope.allowsOutsideZones = rules.undoesZoneChangesWhole
+        plan.scope.allowsOutsideZones = rules.replay.undoesZoneChangesWhole
         if !takesNames { leaveNamesToGuests(&plan, isNewcomer) }
-        if rules.undoesZoneChangesWhole { dropBlockedMoves(&plan) }
+        if rules.replay.undoesZoneChangesWhole { dropBlockedMoves(&plan) }
         dropWhatCannotStand(&plan)
         let followed = record.followed.map(\.reversed)
         if plan.kept.isEmpty, followed.allSatisfy(isPossible) { plan.followed = followed }
@@ -151,7 +151,7 @@ extension ReplicatedState {
         for (key, set) in plan.changes where set != nil {
             let displaced = displaced(by: [key: set], in: plan.scope.zone)
             let newcomer = displaced.first { id in
-                guard rules.undoesZoneChangesWhole,
+                guard rules.replay.undoesZoneChangesWhole,
                     let order = guests[id]?.nameStamps[key.owner]?.order
                 else { return true }
                 return isNewcomer(order, id)
@@ -190,13 +190,12 @@ extension ReplicatedState {
         _ changes: ZoneAudit.Changes, in apex: DomainName, leaving zone: StaticZone?,
         followed: [EditStep], leases: [EditStep] = []
     ) {
-        guard rules.keepsZoneChanges else { return }
         let former = zones.statics.zones[apex]
         guard !changes.isEmpty || zone != former || !leases.isEmpty else { return }
         var record = ZoneChangeRecord(
             formerZone: former, presentZone: zone, leases: leases, version: index,
             seconds: clockSeconds)
-        if rules.undoesZoneChangesWhole { record.followed = followed }
+        if rules.replay.undoesZoneChangesWhole { record.followed = followed }
         let comes = zone != nil && zones.zones[apex] == nil
         let copied = comes ? delegation(of: apex, as: zone) : []
         record.formers = copied.union(changes.keys).sorted().map { key in
@@ -249,7 +248,7 @@ extension ReplicatedState {
             plan.changes, in: apex, leaving: plan.zone, followed: followed,
             leases: plan.leases.steps)
         follow(followed + plan.leases.steps, by: node)
-        if rules.marksUndoing, reversibleVersion(of: apex) == index {
+        if reversibleVersion(of: apex) == index {
             staticIndex.zoneChanges[apex]?.isUndo = !plan.isRedo
         }
         let comes = isOther && plan.zone != nil

@@ -24,12 +24,13 @@ extension ReplicatedState {
     /// have from the start. In no particular order.
     package func staticSets(movingTo apex: DomainName) -> [RecordSet] {
         let isAround = { (name: DomainName) in
-            !rules.separatesZones || zones.apex(of: name) == zones.apex(of: apex)
+            !rules.replay.separatesZones || zones.apex(of: name) == zones.apex(of: apex)
         }
         return zones.statics.sets.values.filter { set in
             let key = set.key
             // DS records stay with the delegation, in the zone around.
-            let isSigner = rules.separatesZones && key == RecordSetKey(owner: apex, type: .ds)
+            let isSigner =
+                rules.replay.separatesZones && key == RecordSetKey(owner: apex, type: .ds)
             return key.owner.isAtOrBelow(apex) && !isSigner && isAround(key.owner)
         }
     }
@@ -87,7 +88,7 @@ extension ReplicatedState {
 extension ReplicatedState {
     /// Puts or removes static sets.
     mutating func apply(_ edit: RecordEdit, by node: NodeID?) -> Outcome {
-        if let zone = edit.zone, rules.separatesZones, zones.zones[zone] == nil {
+        if let zone = edit.zone, rules.replay.separatesZones, zones.zones[zone] == nil {
             return .refused(.unknownZone(zone))
         }
         for change in edit.changes {
@@ -105,7 +106,6 @@ extension ReplicatedState {
         }
         var lost: [KeyedStep] = []
         for removal in edit.keyed {
-            guard rules.managesLeases else { return .refused(.levelUnsupported(.someMember)) }
             let steps = removal.steps(in: self)
             if steps.isEmpty { return .refused(.changedSince(.updateKey(removal.keyName))) }
             lost += steps
@@ -209,7 +209,7 @@ extension ReplicatedState {
             return (.refused(.recordsChanged(version: staticIndex.version)), [])
         }
         let apex = zoneImport.apex
-        guard apex != .root || !rules.refusesRootZone else {
+        guard apex != .root || !rules.replay.separatesZones else {
             return (.refused(.unusableRecord(.rootZone)), [])
         }
         let isNew = zones.zones[apex] == nil
@@ -239,7 +239,7 @@ extension ReplicatedState {
         }
         let changes = difference(of: handover?.rest ?? sets, in: apex)
         let scope = ZoneAudit.Scope(
-            zone: rules.separatesZones ? apex : nil, newApex: isNew ? apex : nil)
+            zone: rules.replay.separatesZones ? apex : nil, newApex: isNew ? apex : nil)
         if let refusal = objection(to: changes, scope, takesNames: zoneImport.takesNames) {
             return (.refused(refusal), [])
         }

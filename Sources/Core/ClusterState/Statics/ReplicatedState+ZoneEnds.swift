@@ -7,8 +7,7 @@ import Zones
 extension ReplicatedState {
     /// The static zone that ends next, and when, in seconds since 1970.
     var nextZoneEnd: (seconds: UInt64, apex: DomainName)? {
-        guard rules.endsZones else { return nil }
-        return zones.statics.zones.compactMap { apex, zone in
+        zones.statics.zones.compactMap { apex, zone in
             zone.endsAtSeconds.map { (seconds: $0, apex: apex) }
         }.min { ($0.seconds, $0.apex) < ($1.seconds, $1.apex) }
     }

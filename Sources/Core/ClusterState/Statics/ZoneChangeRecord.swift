@@ -21,7 +21,7 @@ struct ZoneChangeRecord: Hashable, Sendable {
     let presentZone: StaticZone?
     /// The sets that were changed.
     var formers: [Former] = []
-    /// The steps that gave leases to a key. From level 5 on.
+    /// The steps that gave leases to a key.
     var leases: [EditStep] = []
     /// The steps by which entries and their PTR records followed. From level 8 on.
     var followed: [EditStep] = []

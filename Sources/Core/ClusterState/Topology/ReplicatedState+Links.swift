@@ -1,9 +1,9 @@
 package import Inventory
 
 extension ReplicatedState {
-    /// Whether the links differ from those in the state, and the cluster's level keeps links.
+    /// Whether the links differ from those in the state.
     package func isChange(_ links: HostLinks) -> Bool {
-        rules.keepsAttachments && self.links[links.node] != links
+        self.links[links.node] != links
     }
 
     /// Stores the links that a host reported.

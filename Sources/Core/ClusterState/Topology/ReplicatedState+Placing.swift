@@ -1,7 +1,6 @@
 package import Inventory
 
-// A network has the routing domain that guests have on its bridge and VLAN. Below level 4 the
-// layout is empty, so that nothing here has an effect.
+// A network has the routing domain that guests have on its bridge and VLAN.
 
 extension ClusterSettings {
     /// Returns the settings with each network that names no routing domain moved into that of its
@@ -22,7 +21,6 @@ extension ClusterSettings {
 
 extension ReplicatedState {
     mutating func apply(_ change: SDNChange) {
-        guard rules.knowsSDN else { return }
         let former = settings.networks + sdn.networks
         sdn.apply(change)
         moveClaims(since: former)
@@ -50,7 +48,7 @@ extension ReplicatedState {
     /// - Parameter former: the declared networks and the subnets of SDN before a change.
     mutating func moveClaims(since former: [Network]) {
         let present = settings.networks + sdn.networks
-        guard rules.knowsSDN, present != former else { return }
+        guard present != former else { return }
         let before = Dictionary(grouping: former, by: \.prefix)
         let pools = Set(present.map(\.pool))
         for network in present {

@@ -1,6 +1,6 @@
 package import Inventory
 
-/// A change of what is known of Proxmox's SDN. From level 4 on.
+/// A change of what is known of Proxmox's SDN.
 package struct SDNChange: Hashable, Sendable {
     /// The new SDN layout; `nil` if it is unchanged.
     package var layout: SDNLayout?
@@ -70,7 +70,7 @@ package struct SDNTable: Sendable {
     /// - Parameter routingDomains: those of the reporting host's configuration.
     /// - Parameter rules: what their level does not store is left out.
     package func changes(
-        by report: SDNReport, routingDomains: [String: RoutingDomain], rules: DerivationRules
+        by report: SDNReport, routingDomains: [String: RoutingDomain]
     ) -> [SDNChange] {
         var new = report.layout ?? layout
         if report.isLayoutPartial {
@@ -78,7 +78,7 @@ package struct SDNTable: Sendable {
                 vnets: layout.vnets.merging(new.vnets) { $1 }, subnets: new.subnets + layout.subnets
             )
         }
-        new = rules.readable(new)
+        new.exceedsLimit = false
         new.routingDomains = routingDomains
         let first = new == layout ? [] : [SDNChange(layout: new)]
         guard let listed = report.entries else { return first }

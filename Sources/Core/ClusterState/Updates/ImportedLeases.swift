@@ -5,7 +5,7 @@ import Zones
 /// The DHCP leases among the record sets of a zone file: names with a DHCP server's mark, and the
 /// PTR records of their addresses.
 package struct ImportedLeases {
-    /// The result of giving the leases to a key. From level 5 on.
+    /// The result of giving the leases to a key.
     package struct Handover {
         /// The file's sets that stay the operator's.
         package fileprivate(set) var rest: [RecordSet] = []
@@ -75,7 +75,6 @@ package struct ImportedLeases {
     /// Gives the leases to a key, with their PTR records from earlier imports. Throws if there is
     /// no such key, or it has no room.
     package func handover(to keyName: String) throws(Refusal) -> Handover {
-        guard state.rules.managesLeases else { throw .levelUnsupported(.someMember) }
         guard let key = state.updateKeys[keyName] else { throw .unknownKey(name: keyName) }
         let apexes = key.apexes(in: zones)
         let mayHave = { (sets: [RecordSet], zone: DomainName) in

@@ -4,14 +4,13 @@ package import Records
 /// A change of a key for dynamic updates, or of its records.
 package enum KeyedChange: Hashable, Sendable {
     case add(UpdateKey)
-    /// Replace everything of a key but its secret, if its rights are still `former`. That condition
-    /// is from level 5 on.
+    /// Replace everything of a key but its secret, if its rights are still `former`.
     case setRights(UpdateKey, former: UpdateKey? = nil)
     /// Remove a key with its records.
     case remove(String)
     /// Keep the same secret, encrypted with a later one of the cluster's.
     case reseal(String, former: [UInt8], sealed: [UInt8])
-    /// Give a key another secret. From level 5 on.
+    /// Give a key another secret.
     case replaceSecret(String, sealed: [UInt8])
     case update(ZoneUpdate)
 

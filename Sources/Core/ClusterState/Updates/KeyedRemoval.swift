@@ -3,7 +3,7 @@ package import Records
 import Zones
 
 /// Selects records written with an update key for removal. They are chosen when the command is
-/// applied, so a lease that was renewed just before does not count as old. From level 5 on.
+/// applied, so a lease that was renewed just before does not count as old.
 package struct KeyedRemoval: Hashable, Sendable {
     package let keyName: String
     /// The names that lose all their records.

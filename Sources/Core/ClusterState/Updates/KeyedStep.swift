@@ -2,7 +2,7 @@ import Inventory
 package import Records
 package import Zones
 
-/// A change that the operator makes to one record set of an update key. From level 5 on.
+/// A change that the operator makes to one record set of an update key.
 package struct KeyedStep: Hashable, Sendable {
     let keyName: String
     package let key: RecordSetKey

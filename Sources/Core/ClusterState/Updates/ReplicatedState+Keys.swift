@@ -4,9 +4,6 @@ import Zones
 
 extension ReplicatedState {
     mutating func apply(_ change: KeyedChange) -> Outcome {
-        guard rules.acceptsUpdates else {
-            return .refused(.levelUnsupported(.level(level)))
-        }
         let name = change.keyName
         switch (change, updateKeys[name]) {
         case (.add, .some): return .refused(.keyExists(name: name))
@@ -27,11 +24,10 @@ extension ReplicatedState {
         case (.reseal(_, let former, let sealed), let key?):
             if key.sealedSecret == former { updateKeys[name]?.sealedSecret = sealed }
         case (.replaceSecret(_, let sealed), .some):
-            guard rules.maintainsKeys else { return .refused(.levelUnsupported(.level(level))) }
             updateKeys[name]?.sealedSecret = sealed
         case (.update(let update), let key?):
             if let refusal = apply(update, with: key) { return .refused(refusal) }
-            if rules.maintainsKeys { keySuccessSeconds[name] = clockSeconds }
+            keySuccessSeconds[name] = clockSeconds
         }
         return .done
     }

@@ -35,9 +35,7 @@ extension ReplicatedState {
         }
         if let refusal = excess(of: changes, for: key) { return refusal }
         store(changes, for: key)
-        for written in rules.managesLeases
-            ? update.renewedSets.union(changes.map(\.key)).sorted() : []
-        {
+        for written in update.renewedSets.union(changes.map(\.key)).sorted() {
             zones.renew(written, of: key.name, atSeconds: now)
         }
         guard !changes.isEmpty else { return nil }
@@ -110,7 +108,7 @@ extension ReplicatedState {
         }
         // Kea renews by removing and adding, so the operator's TXT record would end the name.
         let addsLease =
-            rules.managesLeases
+            rules.replay.managesLeases
             && update.steps.contains { $0.kind == .add && $0.key.type == .dhcid }
         let isInUse = { (name: DomainName) in
             let hasNote =
@@ -119,7 +117,7 @@ extension ReplicatedState {
             return own[name] != nil || zones.hasRecords(at: name, besides: hasNote ? .txt : nil)
         }
         // Others' addresses would keep the client from removing the lease's mark and PTR record.
-        let endsLease = rules.managesLeases && update.endsLease
+        let endsLease = rules.replay.managesLeases && update.endsLease
         var values: [RecordSetKey: Set<[UInt8]>] = [:]
         for step in update.steps {
             let key = step.key

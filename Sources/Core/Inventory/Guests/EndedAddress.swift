@@ -6,11 +6,11 @@ package struct EndedAddress: Hashable, Sendable {
     package enum Cause: UInt8, Hashable, Sendable, CustomStringConvertible {
         case prefixEnded = 1
         case leaseOver, leasedToOther
-        /// Causes that exist from cluster level 6 on.
+        /// The causes of `endsIPv6`.
         case moved, notAnswering, leaseRunOut
 
-        /// Whether this cause was added in cluster level 6.
-        package var isOfLevelSix: Bool { rawValue >= Self.moved.rawValue }
+        /// Whether the cause is one that a check of IPv6 addresses finds.
+        package var endsIPv6: Bool { rawValue >= Self.moved.rawValue }
 
         package var description: String {
             switch self {

@@ -57,14 +57,12 @@ package struct Guest: Hashable, Sendable {
     package var settings = GuestSettings()
     /// What is wrong with the `pipam` block in the notes; `nil` when nothing is.
     package var settingsProblem: String?
-    /// The VM was started less than two minutes ago, and has no IPv4 address yet. `false` before
-    /// level 5.
+    /// The VM was started less than two minutes ago, and has no IPv4 address yet.
     package var isBooting = false
     /// Since when the guest is known to be stopped, in seconds since 1970; `nil` unless it has an
-    /// address that may be leased, and before level 5.
+    /// address that may be leased.
     package var stoppedAtSeconds: UInt64?
-    /// The names and addresses that the operator has set for the guest. Empty in reports, and
-    /// before level 4.
+    /// The names and addresses that the operator has set for the guest. Empty in reports.
     package internal(set) var overrides = GuestOverrides()
 
     /// A guest of which nothing else is known yet.
@@ -124,8 +122,7 @@ package struct GuestInterface: Hashable, Sendable {
     /// The VLAN that the host actually puts the NIC's frames in, which may differ from the
     /// configured tag; `nil` when untagged.
     package var vlan: VLANID?
-    /// The bridge or vnet puts the NIC in `vlan`, and its configuration has no tag. `false` before
-    /// level 5.
+    /// The bridge or vnet puts the NIC in `vlan`, and its configuration has no tag.
     package var inheritsVLAN = false
     /// The routing domain in which the NIC's addresses are unique.
     package var routingDomain: RoutingDomain = .global
@@ -135,29 +132,27 @@ package struct GuestInterface: Hashable, Sendable {
     package var attachment: Attachment?
     /// The addresses found on the NIC; sorted, no duplicates.
     package var addresses: [GuestAddress] = []
-    /// The gateways in its configuration, sorted. Empty before level 3.
+    /// The gateways in its configuration, sorted.
     package var gateways: [IPAddress] = []
     /// The addresses found in traffic on the NIC's bridge port, sorted, including rejected ones.
-    /// Empty before level 3, and while the guest reports its addresses itself.
+    /// Empty while the guest reports its addresses itself.
     package var heard: [HeardAddress] = []
-    /// The last ARP probe sent on the NIC's bridge port, with its result. `nil` before level 4.
+    /// The last ARP probe sent on the NIC's bridge port, with its result.
     package var question: AddressQuestion?
-    /// A suspected address change on this NIC that is not decided yet. `nil` before level 4.
+    /// A suspected address change on this NIC that is not decided yet.
     package var doubt: AddressDoubt?
-    /// The leases of the NIC's addresses, sorted. Empty before level 5. From level 7 on also those
-    /// of `ended` addresses that may return.
+    /// The leases of the NIC's addresses, sorted. Also those of `ended` addresses that may return.
     package var leases: [Lease] = []
-    /// Former addresses whose prefix or lease has ended, sorted. Empty before level 5.
+    /// Former addresses whose prefix or lease has ended, sorted.
     package var ended: [EndedAddress] = []
-    /// The addresses that the running VM should have, and shows no sign of; sorted. Empty before
-    /// level 5.
+    /// The addresses that the running VM should have, and shows no sign of; sorted.
     package var silent: [IPAddress] = []
-    /// The VM asks for a lease on this NIC, and no DHCP server answers. `false` before level 5.
+    /// The VM asks for a lease on this NIC, and no DHCP server answers.
     package var lacksDHCPAnswer = false
-    /// Its configuration has `ip=dhcp`. `false` before level 6.
+    /// Its configuration has `ip=dhcp`.
     package var usesDHCP = false
     /// The addresses that the NIC had before it moved to another link or IPv4 network, and that are
-    /// not known to work on the new one. The most recent is last. Empty before level 6.
+    /// not known to work on the new one. The most recent is last.
     package var addressesBeforeMove: [IPAddress] = []
     /// The addresses that the configuration gives it only from the guest's next start on; sorted.
     /// Empty before level 8.
@@ -278,16 +273,16 @@ package struct GuestAddress: Hashable, Sendable {
     /// The MAC address of `device` when it differs from the configured one, as with a virtual
     /// router; `nil` otherwise.
     package var deviceMAC: MACAddress?
-    /// The address was seen in use and is in the guest's configuration too. `false` before level 4.
+    /// The address was seen in use and is in the guest's configuration too.
     package var isAlsoConfigured = false
     /// The address is in the configuration, and the guest was heard to use another one in its
-    /// place. `false` before level 4.
+    /// place.
     package var isGivenUp = false
     /// A Linux guest agent listed this address last of several in its IPv6 prefix. Linux lists the
-    /// stable address after the temporary ones. `false` before level 5.
+    /// stable address after the temporary ones.
     package var isListedLast = false
     /// The guest reported the address after its prefix had run out, so that it does not depend on
-    /// router advertisements. `false` before level 6.
+    /// router advertisements.
     package var outlivesPrefix = false
     /// A Linux guest agent listed this address first of several in its IPv4 network, so the others
     /// were added to it. `false` before level 8.

@@ -20,7 +20,7 @@ package struct GuestOverrides: Hashable, Sendable {
     /// Addresses that replace the guest's others of the same family, on their interface and in
     /// their domain.
     package var addresses: [Address] = []
-    /// The URL or port that the guest's "Open" link leads to; see `WebLink`. From level 5 on.
+    /// The URL or port that the guest's "Open" link leads to; see `WebLink`.
     package var link: String?
 
     /// The maximum number of aliases, and of addresses, that can be set for one guest.

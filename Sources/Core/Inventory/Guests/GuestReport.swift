@@ -15,7 +15,6 @@ package struct GuestReport: Hashable, Sendable {
     package var addresses: AddressKnowledge
     /// Whether the reporting host has already merged in earlier evidence. If so, the addresses and
     /// `Guest.hasBeenObserved` are stored as reported, and no earlier address is carried over.
-    /// `false` before level 4.
     package var isChosen = false
 
     package init(guest: Guest, addresses: AddressKnowledge) {
@@ -46,7 +45,7 @@ extension Guest {
         if !report.isChosen { updated.keepSightings(of: self, silentFor: reason, under: rules) }
         // An IPv6 address that was only heard says nothing about IPv4.
         let isHeardIPv6 = { (found: GuestAddress) in
-            rules.endsAddresses && found.origin == .heard && found.address.address.isIPv6
+            found.origin == .heard && found.address.address.isIPv6
         }
         if updated.interfaces.allSatisfy({ $0.addresses.allSatisfy(isHeardIPv6) }) {
             updated.addressProblem = reason

@@ -14,7 +14,7 @@ package struct HeardAddress: Hashable, Sendable {
         /// The VM asked a DHCP server for the address and used it, or renewed its lease.
         case lease
         /// The host also saw the DHCP server's reply that grants the lease. This is the only
-        /// evidence that the guest does not send itself. It is reported as `lease` before level 4.
+        /// evidence that the guest does not send itself.
         case grant
 
         package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
@@ -27,9 +27,9 @@ package struct HeardAddress: Hashable, Sendable {
     package var prefixLength: Int?
     /// When the address was first heard, or last leased anew, in seconds since 1970.
     package var sinceSeconds: UInt64
-    /// The VLAN tag that the guest itself put on the frames. `nil` before level 4.
+    /// The VLAN tag that the guest itself put on the frames.
     package var tag: VLANID?
-    /// The frames' source MAC address, if it differs from the NIC's. `nil` before level 4.
+    /// The frames' source MAC address, if it differs from the NIC's.
     package var otherMAC: MACAddress?
     /// Whether a gratuitous ARP had it, as when an address is added or taken over. `false` before
     /// level 8.

@@ -1,5 +1,5 @@
-/// A guest's DHCP lease, or from level 6 on its DHCPv6 lease. It stores a duration instead of an
-/// expiry time, so that a renewal does not change it.
+/// A guest's DHCP lease, or its DHCPv6 lease. It stores a duration instead of an expiry time, so
+/// that a renewal does not change it.
 package struct Lease: Hashable, Sendable {
     package let address: IPAddress
     /// The lease time; `nil` if it is infinite, or if no server's answer was heard.

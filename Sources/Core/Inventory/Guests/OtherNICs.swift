@@ -14,16 +14,3 @@ extension GuestInterface {
     /// Whether the NIC is not a netN of the Proxmox configuration, such as a passed-through one.
     package var isOtherNIC: Bool { key.utf8.starts(with: Self.otherPrefix.utf8) }
 }
-
-extension Guest {
-    /// The guest as clusters without `DerivationRules.believesEvidence` report it: only with its
-    /// netN NICs, and without addresses on interfaces named like internal ones, such as `docker0`.
-    package var judgedByNames: Guest {
-        var guest = self
-        guest.interfaces.removeAll(where: \.isOtherNIC)
-        for index in guest.interfaces.indices {
-            guest.interfaces[index].addresses.removeAll { NICName.isInner($0.device) }
-        }
-        return guest
-    }
-}

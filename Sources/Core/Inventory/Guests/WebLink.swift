@@ -1,6 +1,6 @@
 /// Parses and validates the target of the web page's "Open" link for a guest or device: an http or
-/// https URL, or just a port on its DNS name. From level 6 on, a URL may omit its host, which then
-/// defaults to that name.
+/// https URL, or just a port on its DNS name. A URL may omit its host, which then defaults to that
+/// name.
 package enum WebLink {
     /// The longest link, in bytes.
     package static let limitOctets = 500
@@ -40,11 +40,6 @@ package enum WebLink {
             ? "\(start)://\(text[colon...])"
             : "\(securePorts.contains(port) ? "https" : "http")://\(text)"
         return isValid(link) ? link : nil
-    }
-
-    /// Whether a link is a URL without a host.
-    package static func lacksHost(_ link: String) -> Bool {
-        ["http://:", "https://:"].contains(where: link.asciiLowercased.hasPrefix)
     }
 
     private static func isPort(_ text: Substring) -> Bool {

@@ -14,13 +14,11 @@ struct DomainRights {
 
     private let guest: Guest
     private let policy: NamingPolicy
-    private let rules: DerivationRules
     private var rights: [DomainName: Right] = [:]
 
-    init(of guest: Guest, under policy: NamingPolicy, by rules: DerivationRules) {
+    init(of guest: Guest, under policy: NamingPolicy) {
         self.guest = guest
         self.policy = policy
-        self.rules = rules
     }
 
     /// The guest's rights in the mapped domain that a name lies in; `nil` if it lies in none.
@@ -28,7 +26,7 @@ struct DomainRights {
         guard let mapping = policy.mapping(holding: name) else { return nil }
         if let known = rights[mapping.domain] { return known }
         let right = Right(
-            domain: mapping.domain, isTrusted: mapping.trusts(guest, by: rules),
+            domain: mapping.domain, isTrusted: mapping.trusts(guest),
             isPublic: mapping.isPublic, exclusion: mapping.filter.objection(to: guest))
         rights[mapping.domain] = right
         return right

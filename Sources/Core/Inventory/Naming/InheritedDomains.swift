@@ -1,17 +1,15 @@
 /// The domains that a guest's IPv6 addresses get from its IPv4 addresses. A NIC may carry several
-/// interfaces inside the guest, such as the VLANs of a firewall. Before level 5 they count as one.
+/// interfaces inside the guest, such as the VLANs of a firewall.
 struct InheritedDomains {
     /// How many IPv4 networks of a NIC pass on their domain.
     private static let limit = 64
 
     private let guest: Guest
-    private let rules: DerivationRules
     /// The first IPv4 address with a name in each network, by NIC.
     private var named: [String: [(found: GuestAddress, domain: DomainName)]] = [:]
 
-    init(of guest: Guest, by rules: DerivationRules) {
+    init(of guest: Guest) {
         self.guest = guest
-        self.rules = rules
     }
 
     /// Records that an IPv4 address has a name in a domain.
@@ -28,7 +26,7 @@ struct InheritedDomains {
     /// one.
     func domain(for verdict: AddressVerdict) -> DomainName? {
         let named = named[verdict.interface] ?? []
-        guard rules.endsAddresses, verdict.found.origin != .assigned,
+        guard verdict.found.origin != .assigned,
             let nic = guest.interfaces.first(where: { $0.key == verdict.interface })
         else { return named.first?.domain }
         let device = verdict.found.device

@@ -22,7 +22,7 @@ extension Naming {
     private mutating func alias(
         _ requested: String, of target: DomainName?, isAssigned: Bool
     ) -> Result<DomainName, Withholding> {
-        let isWildcard = rules.derivesNames && requested.hasPrefix("*.")
+        let isWildcard = requested.hasPrefix("*.")
         return GivenName.read(isWildcard ? String(requested.dropFirst(2)) : requested).flatMap {
             given in
             guard let domain = target?.parent else { return .failure(.aliasWithoutTarget) }

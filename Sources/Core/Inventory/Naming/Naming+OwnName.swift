@@ -6,7 +6,6 @@ extension Naming {
         }
         guard let requested = guest.settings.name else { return usualName() }
         var chosen = read(requested, isRequested: true)
-        guard rules.ignoresRefusedGuestSettings else { return chosen }
         chosen?.origin = .notes
         return chosen ?? usualName()
     }
@@ -37,7 +36,7 @@ extension Naming {
             return nil
         }
         let chosen = read(name, isRequested: false)
-        guard rules.derivesNames, case .full(let full)? = chosen?.given,
+        guard case .full(let full)? = chosen?.given,
             policy.zone(of: full) == nil, let label = HostLabel(flattening: name)
         else { return chosen }
         recordFinding(full.description, .rewritten(as: label))
@@ -73,7 +72,7 @@ extension Naming {
                 }
                 return nil
             }
-            let differs = rules.derivesNames && !isOwnName(name)
+            let differs = !isOwnName(name)
             return ChosenName(given: given, isRequested: true, origin: differs ? .inside : .given)
         case .label:
             let isNamed = guest.name.map {

@@ -10,7 +10,7 @@ package struct Naming {
     private var claimed: Set<Publication.Claim> = []
     private var found: Set<Publication.Finding> = []
     private var inherited: InheritedDomains
-    /// The address families in which the guest has a mapped address. Empty before level 3.
+    /// The address families in which the guest has a mapped address.
     private var mappedFamilies: Set<AddressFamily> = []
     /// The addresses in the guest's Proxmox configuration, keyed by NIC.
     private let configured: [String: Set<IPAddress>]
@@ -19,8 +19,8 @@ package struct Naming {
         self.guest = guest
         self.policy = policy
         self.rules = rules
-        rights = DomainRights(of: guest, under: policy, by: rules)
-        inherited = InheritedDomains(of: guest, by: rules)
+        rights = DomainRights(of: guest, under: policy)
+        inherited = InheritedDomains(of: guest)
         configured = Dictionary(
             guest.interfaces.map { interface in
                 let given = interface.addresses.filter(\.origin.isConfigured)
@@ -44,7 +44,7 @@ package struct Naming {
         if let problem = guest.settingsProblem {
             naming.recordFinding("notes", .badSettings(problem))
         }
-        if let mac = guest.settings.primaryMAC, guest.primaryMAC(by: rules) == nil {
+        if let mac = guest.settings.primaryMAC, guest.primaryMAC == nil {
             naming.recordFinding(
                 "notes", .badSettings("primary_mac \(mac) is on none of its interfaces"))
         }
@@ -53,11 +53,11 @@ package struct Naming {
             return naming.publication
         }
         let verdicts = AddressSelection(
-            of: guest, under: policy, by: rules, nowSeconds: nowSeconds,
+            of: guest, under: policy, nowSeconds: nowSeconds,
             firstSeen: firstSeen, hasMoved: hasMoved
         ).verdicts()
         let (kept, excessive) = AddressLimit.apply(
-            to: verdicts, under: policy, by: rules, firstSeen: firstSeen)
+            to: verdicts, under: policy, firstSeen: firstSeen)
         if let excessive {
             naming.recordFinding(
                 "guest", .tooManyAddresses(count: excessive, limit: AddressLimit.count))
@@ -95,10 +95,8 @@ package struct Naming {
         let name = ownName()
         // IPv4 first: IPv6 inherits its domain.
         let ordered = verdicts.filter(\.isIPv4) + verdicts.filter { !$0.isIPv4 }
-        if rules.derivesNames {
-            let mapped = verdicts.filter { $0.isAccepted && policy.mapping(for: $0.address) != nil }
-            mappedFamilies = Set(mapped.map(\.address.address.family))
-        }
+        let mapped = verdicts.filter { $0.isAccepted && policy.mapping(for: $0.address) != nil }
+        mappedFamilies = Set(mapped.map(\.address.address.family))
         var refused: [AddressVerdict] = []
         for verdict in ordered {
             switch verdict.outcome {
@@ -135,10 +133,7 @@ package struct Naming {
         let named = publication.claims.filter(\.isHost)
         for verdict in verdicts {
             let own = try? hostName(for: verdict, name).get()
-            guard !rules.ignoresRefusedGuestSettings || !named.contains(where: { $0.name == own })
-            else {
-                continue
-            }
+            guard !named.contains(where: { $0.name == own }) else { continue }
             claimHost(verdict, name)
         }
         return publication.claims.dropFirst(earlier).first?.name
@@ -187,12 +182,12 @@ extension Naming {
         return Publication.Evidence(
             mac: interface?.mac, isRunning: isRunning,
             isConfigured: configured[verdict.interface]?.contains(address) ?? false,
-            isPluggedIn: !rules.awardsTogether || !(interface?.isLinkDown ?? false),
-            isSeen: guest.hasInUse(verdict.found) || rules.weighsEvidence && isRunning && isHeard,
+            isPluggedIn: !(interface?.isLinkDown ?? false),
+            isSeen: guest.hasInUse(verdict.found) || isRunning && isHeard,
             isWeak: interface?.isOtherNIC ?? false || isHeard,
             isLeased: interface?.isLeased(address) ?? false,
             nameOrigin: origin, isAssigned: verdict.found.origin == .assigned,
-            hasUplink: rules.knowsUplinks ? interface?.hasUplink : nil)
+            hasUplink: interface?.hasUplink)
     }
 
     /// The full name of one address.

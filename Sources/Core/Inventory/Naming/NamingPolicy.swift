@@ -17,8 +17,7 @@ package struct NamingPolicy: Hashable, Sendable {
         package var trustedTags: Set<String> = []
         /// Service names that any guest may answer for; each is a label in `domain`.
         package var services: Set<HostLabel> = []
-        /// The name that resolves to all guests of a network, keyed by network. Empty before level
-        /// 4.
+        /// The name that resolves to all guests of a network, keyed by network.
         package var serviceRecords: [CIDR: DomainName] = [:]
         /// No RFC 1918 or unique local address is published here.
         package var isPublic = false
@@ -36,11 +35,9 @@ package struct NamingPolicy: Hashable, Sendable {
         /// Whether a guest may choose names in this domain.
         ///
         /// Pool names are case-sensitive, as in Proxmox.
-        package func trusts(_ guest: Guest, by rules: DerivationRules = .latest) -> Bool {
+        package func trusts(_ guest: Guest) -> Bool {
             if trustsAll || guest.pool.map(trustedPools.contains) ?? false { return true }
-            guard rules.foldsTags, !trustedTags.isEmpty else {
-                return !trustedTags.isDisjoint(with: guest.tags)
-            }
+            guard !trustedTags.isEmpty else { return false }
             return !Set(trustedTags.map(\.asciiLowercased))
                 .isDisjoint(with: guest.tags.map(\.asciiLowercased))
         }
@@ -63,17 +60,16 @@ package struct NamingPolicy: Hashable, Sendable {
     package var zones: [DomainName] = [] { didSet { cache.index = nil } }
     /// The network-to-domain mappings in file order; the longest prefix wins, then the first.
     package var mappings: [Mapping] = [] { didSet { cache.index = nil } }
-    /// Networks whose addresses get no names; as with mappings, the longest prefix wins. Empty
-    /// before level 4.
+    /// Networks whose addresses get no names; as with mappings, the longest prefix wins.
     package var unnamed: [UnnamedNetwork] = [] { didSet { cache.index = nil } }
     /// Names that no guest gets, beside those of zones and hosts.
     package var reservedNames: Set<DomainName> = []
     /// Stopped guests lose their records.
     package var withdrawsStopped = false
     /// Whether an IPv6 address outside the mappings gets the name of its interface's IPv4 address;
-    /// `nil` if global addresses do and unique local ones do not, as always before level 4.
+    /// `nil` if global addresses do and unique local ones do not.
     package var inheritsIPv4Names: Bool?
-    /// A VM is named by the host name that its guest agent reports. `false` before level 4.
+    /// A VM is named by the host name that its guest agent reports.
     package var usesHostNames = false
     /// Which guests are published at all.
     package var filter = GuestFilter()

@@ -1,9 +1,9 @@
 /// The names and addresses that one guest would get if there were no other guests. `ZoneSet`
 /// decides between the claims of several guests.
 package struct Publication: Hashable, Sendable {
-    /// How a guest came by a name. Always `given` before level 3.
+    /// How a guest came by a name.
     package enum NameOrigin: Hashable, Sendable {
-        /// The name is set in Proxmox, or before level 4 in the notes.
+        /// The name is set in Proxmox.
         case given
         /// The name is set in the notes, or by the operator.
         case notes
@@ -29,22 +29,20 @@ package struct Publication: Hashable, Sendable {
         package let isRunning: Bool
         /// The operator gave the guest this address in Proxmox.
         package let isConfigured: Bool
-        /// The interface's virtual cable is plugged in. Always `true` at level 1.
+        /// The interface's virtual cable is plugged in.
         package let isPluggedIn: Bool
-        /// The guest uses the address now, see `Guest.hasInUse`; from level 4 on also if it runs
-        /// and was heard with it.
+        /// The guest uses the address now, see `Guest.hasInUse`; also if it runs and was heard with
+        /// it.
         package let isSeen: Bool
         /// The address is on a NIC that Proxmox does not know, or was only heard on the guest's
         /// port. It displaces no holder, unless it is leased.
         package let isWeak: Bool
-        /// A DHCP server was heard to grant the address to the guest. Always `false` before level
-        /// 4.
+        /// A DHCP server was heard to grant the address to the guest.
         package let isLeased: Bool
         package let nameOrigin: NameOrigin
         /// The operator has set the address for the guest, which overrides all other evidence.
         package let isAssigned: Bool
-        /// Whether the NIC's traffic can leave its host; see `GuestInterface.hasUplink`. Always
-        /// `nil` before level 5.
+        /// Whether the NIC's traffic can leave its host; see `GuestInterface.hasUplink`.
         package let hasUplink: Bool?
 
         package init(

@@ -6,7 +6,7 @@ package struct SDNLayout: Hashable, Sendable {
         package let zone: String
         /// The VLAN that its frames leave in, if the zone is of type "vlan".
         package let vlan: VLANID?
-        /// Whether the zone is known to have no `dhcp`. Stored from level 5 on.
+        /// Whether the zone is known to have no `dhcp`.
         package let lacksDHCP: Bool
 
         package init(zone: String, vlan: VLANID?, lacksDHCP: Bool = false) {

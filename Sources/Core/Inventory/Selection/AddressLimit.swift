@@ -9,10 +9,10 @@ package enum AddressLimit {
     ///
     /// `excessive` is how many addresses counted before, if that was above the limit.
     static func apply(
-        to verdicts: [AddressVerdict], under policy: NamingPolicy, by rules: DerivationRules,
+        to verdicts: [AddressVerdict], under policy: NamingPolicy,
         firstSeen: (ScopedAddress) -> UInt64
     ) -> (kept: [AddressVerdict], excessive: Int?) {
-        guard rules.limitsAddresses, verdicts.count > count else { return (verdicts, nil) }
+        guard verdicts.count > count else { return (verdicts, nil) }
         let counted = verdicts.indices.filter { !verdicts[$0].isWithheld }
         guard counted.count > count else { return (verdicts, nil) }
         let order = counted.map { index in

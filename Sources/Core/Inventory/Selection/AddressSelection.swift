@@ -1,15 +1,11 @@
 /// Decides which addresses of one guest may be published. Conflicts with other guests are resolved
 /// later, by `ZoneSet`.
 package struct AddressSelection {
-    /// Before level 3, an IPv6 address that may be a temporary one (RFC 8981: preferred for a day)
-    /// counts once the guest has had it for this long.
-    package static let maturitySeconds: UInt64 = 25 * 3600
     /// The age at which an IPv6 address cannot be a temporary one (RFC 4941: valid for a week).
     package static let lastingSeconds: UInt64 = 7 * 86_400 + 3_600
 
     private let guest: Guest
     private let policy: NamingPolicy
-    private let rules: DerivationRules
     private let nowSeconds: UInt64
     private let firstSeen: (ScopedAddress) -> UInt64
     private let hasMoved: (ScopedAddress) -> Bool
@@ -21,14 +17,13 @@ package struct AddressSelection {
     /// - Parameter hasMoved: returns whether an address came from another guest that is still
     ///   running.
     package init(
-        of guest: Guest, under policy: NamingPolicy, by rules: DerivationRules,
+        of guest: Guest, under policy: NamingPolicy,
         nowSeconds: UInt64,
         firstSeen: @escaping (ScopedAddress) -> UInt64,
         hasMoved: @escaping (ScopedAddress) -> Bool
     ) {
         self.guest = guest
         self.policy = policy
-        self.rules = rules
         self.nowSeconds = nowSeconds
         self.firstSeen = firstSeen
         self.hasMoved = hasMoved
@@ -39,7 +34,7 @@ package struct AddressSelection {
     package func verdicts() -> [AddressVerdict] {
         let all = verdicts(unplugged: [])
         let unplugged = Set(guest.interfaces.filter(\.isLinkDown).map(\.key))
-        guard rules.endsAddresses, !unplugged.isEmpty else { return all }
+        guard !unplugged.isEmpty else { return all }
         let plugged = verdicts(unplugged: unplugged)
         return plugged.contains { $0.isAccepted && policy.mapping(for: $0.address) != nil }
             ? plugged : all
@@ -118,8 +113,7 @@ package struct AddressSelection {
                     besidePrefixes: prefixed,
                     withheldIPv6: withheldIPv6))
         }
-        return rules.detectsFloatingAddresses
-            ? markingMovedAsFloating(verdicts, on: interface) : verdicts
+        return markingMovedAsFloating(verdicts, on: interface)
     }
 
     /// Marks addresses that have moved between guests as floating. An address is exempt if it is
@@ -187,20 +181,20 @@ package struct AddressSelection {
             return .unnamedNetwork(network.name)
         }
         if interface.bridge == nil, !interface.isOtherNIC { return .notAttached }
-        if let primary = guest.primaryMAC(by: rules), interface.mac != primary {
+        if let primary = guest.primaryMAC, interface.mac != primary {
             return .notPrimary(primary)
         }
-        if candidate.origin == .heard, address.isIPv4 || !rules.endsAddresses,
+        if candidate.origin == .heard, address.isIPv4,
             policy.mapping(for: scoped(candidate, on: interface)) == nil
         {
             return .noMapping
         }
         if candidate.isGivenUp { return .givenUp }
         // The reporting host has already weighed this address against earlier observations.
-        if candidate.origin == .heard, rules.weighsEvidence { return nil }
+        if candidate.origin == .heard { return nil }
         guard !candidate.origin.isObserved,
             guest.hasBeenObserved
-                || rules.yieldsSightings && !interface.sightings(of: address.family).isEmpty
+                || !interface.sightings(of: address.family).isEmpty
         else { return nil }
         return candidate.origin.isConfigured ? .notInUse : .notReported
     }
@@ -228,12 +222,12 @@ package struct AddressSelection {
     /// `nil` if it is not. Programs such as keepalived add and move such addresses. On a NIC
     /// without a shorter prefix, they come from routed hosting or DHCPv6.
     ///
-    /// DHCPv6 can also assign a /128 next to SLAAC addresses. From level 2 on, a /128 is therefore
+    /// DHCPv6 can also assign a /128 next to SLAAC addresses. A /128 is therefore
     /// the guest's own until it is seen to move between guests.
     private func floatingReason(
         _ candidate: GuestAddress, on interface: GuestInterface
     ) -> Withholding? {
-        guard rules.acceptsDHCPv6Leases, candidate.address.address.isIPv6 else {
+        guard candidate.address.address.isIPv6 else {
             return .hostRoute
         }
         guard hasMoved(scoped(candidate, on: interface)) else { return nil }
@@ -294,12 +288,11 @@ package struct AddressSelection {
         return verdicts
     }
 
-    /// Returns when a generated address is known not to be temporary, in seconds since 1970. From
-    /// level 3 on, one that is older than all others in its prefix qualifies at once: it was either
+    /// Returns when a generated address is known not to be temporary, in seconds since 1970. One
+    /// that is older than all others in its prefix qualifies at once: it was either
     /// alone there, or has outlived those that appeared with it.
     private func maturity(ofAddressSince since: UInt64, secondOldestSince second: UInt64?) -> UInt64
     {
-        guard rules.detectsLastingAddresses else { return since + Self.maturitySeconds }
         return since < (second ?? .max) ? 0 : since + Self.lastingSeconds
     }
 }
@@ -313,9 +306,9 @@ extension GuestAddress {
 
 extension Guest {
     /// The MAC address of the only interface whose addresses count; `nil` if those of all do.
-    func primaryMAC(by rules: DerivationRules) -> MACAddress? {
+    var primaryMAC: MACAddress? {
         settings.primaryMAC.flatMap { mac in
-            !rules.ignoresRefusedGuestSettings || interfaces.contains { $0.mac == mac } ? mac : nil
+            interfaces.contains { $0.mac == mac } ? mac : nil
         }
     }
 }

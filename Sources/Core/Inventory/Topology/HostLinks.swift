@@ -17,11 +17,11 @@ package struct HostLinks: Hashable, Sendable {
     /// Proxmox holds changes of the host's network that nobody has applied
     /// (`/etc/network/interfaces.new`).
     package let hasPendingChanges: Bool
-    /// The routers that the host uses in the networks of these links, sorted. Empty before level 3.
+    /// The routers that the host uses in the networks of these links, sorted.
     package var routers: [IPAddress] = []
-    /// The IPv6 prefixes that the host has heard on each link, sorted. Empty before level 5.
+    /// The IPv6 prefixes that the host has heard on each link, sorted.
     package var prefixes: [LinkPrefix.Link: [LinkPrefix]] = [:]
-    /// Whether, and in which VLANs, the host listens for devices. `unknown` before level 5.
+    /// Whether, and in which VLANs, the host listens for devices.
     package var hearing = Hearing.unknown
     /// The host's addresses that none of `links` lists, such as that of a NIC for backups, sorted.
     /// They only keep claims away. Empty before level 8.
@@ -75,10 +75,10 @@ package struct HostLink: Hashable, Sendable {
     package let master: String?
     /// The link that carries a VLAN or an internal port, or the other end of a veth pair.
     package let below: String?
-    /// The host's own addresses on this link, sorted. Empty before level 3.
+    /// The host's own addresses on this link, sorted.
     package var addresses: [InterfaceAddress] = []
     /// The VLANs of a VLAN-aware bridge that the host is in, or those that one of its ports
-    /// carries. Empty before level 5.
+    /// carries.
     package var vlans: [ClosedRange<UInt16>] = []
     /// How the link passes frames on; `nil` if that is not known, and before level 8.
     package var forwarding: LinkForwarding?

@@ -21,11 +21,11 @@ package struct LinkPrefix: Hashable, Sendable {
         case preferred = 1
         /// It is not preferred, and has no successor, as while the router restarts.
         case deprecated
-        /// Another prefix of its kind has taken its place. Before level 6, also for `withdrawn`.
+        /// Another prefix of its kind has taken its place.
         case ended
-        /// No router has advertised it for its valid time. From level 6 on.
+        /// No router has advertised it for its valid time.
         case expired
-        /// It was deprecated, and its valid time is over. From level 6 on.
+        /// It was deprecated, and its valid time is over.
         case withdrawn
 
         /// Whether the prefix is still valid, so that guests keep their addresses in it.
@@ -40,23 +40,13 @@ package struct LinkPrefix: Hashable, Sendable {
     package var router: IPAddress
     package var status: Status
     /// The longest valid lifetime advertised while the prefix had this status. The countdown
-    /// restarts from it after a host has not been listening. `nil` before level 6.
+    /// restarts from it after a host has not been listening.
     package var validSeconds: UInt32?
 
     package init(_ prefix: CIDR, router: IPAddress, status: Status) {
         self.prefix = prefix
         self.router = router
         self.status = status
-    }
-}
-
-extension LinkPrefix {
-    /// The prefix for a cluster at level 5, which lacks `expired` and `withdrawn`: there, only a
-    /// deprecated prefix can run out.
-    package var atLevelFive: LinkPrefix {
-        let former: Status =
-            status == .expired ? .preferred : status == .withdrawn ? .ended : status
-        return LinkPrefix(prefix, router: router, status: former)
     }
 }
 

@@ -98,13 +98,10 @@ package struct AddressLabel: Hashable, Sendable {
     package let number: UInt64
     /// Whom the address is for, as people read it.
     package let holder: String
-    /// Whether the ownership mark stores a digest of the description, to detect later edits.
-    package let isRecorded: Bool
 
-    package init(_ number: UInt64, for holder: String, isRecorded: Bool = true) {
+    package init(_ number: UInt64, for holder: String) {
         self.number = number
         self.holder = holder
-        self.isRecorded = isRecorded
     }
 }
 

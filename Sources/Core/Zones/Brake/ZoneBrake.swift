@@ -12,7 +12,7 @@ package struct HeldSet: Hashable, Sendable {
     /// The set that there would be without the brake; `nil` if it would be removed.
     package internal(set) var wanted: RecordSet?
     /// Record data that cannot exempt this change from the brake as a newly seen address: it was
-    /// already seen when the set was held, or comes from changed settings. Empty at level 1.
+    /// already seen when the set was held, or comes from changed settings.
     package let known: [[UInt8]]
     /// Changed settings are the cause, not a guest.
     package let isFromSettings: Bool
@@ -65,9 +65,9 @@ package struct ZoneBrake: Hashable, Sendable {
     /// How long held changes wait after a guest has got its address back.
     static let recoverySeconds: UInt64 = 600
 
-    /// How many removals and changes were let through within the hour, before level 6.
+    /// How many removals and changes were let through within the hour before 0.6.0.
     package internal(set) var window = Brake.Window()
-    /// The guests that were let through within the hour, from level 6 on.
+    /// The guests that were let through within the hour.
     package internal(set) var passed = PassedGuests()
     /// The changes that are held back, keyed by owner and type.
     package private(set) var held: [RecordSetKey: HeldSet] = [:]

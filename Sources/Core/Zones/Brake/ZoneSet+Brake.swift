@@ -3,7 +3,7 @@ import Planning
 import Records
 
 // The brake in our own zones. It counts the guests whose record sets are removed or changed, zone
-// by zone; before level 3, those sets. If they are too many, all of them are held: the zone keeps
+// by zone. If they are too many, all of them are held: the zone keeps
 // its records, and only additions pass. Every commit judges anew what is held, and lets through all
 // of it or none.
 
@@ -60,7 +60,7 @@ extension ZoneSet {
 extension ZoneSet {
     /// Tells each brake which guests were seen since the last commit.
     mutating func reportReturnsToBrakes(atSeconds seconds: UInt64) {
-        guard rules.remembersBrakedGuests, !guestChanges.seenNames.isEmpty else { return }
+        guard !guestChanges.seenNames.isEmpty else { return }
         for apex in Array(brakes.keys) {
             brakes[apex]?.recordReturns(guestChanges, atSeconds: seconds)
             if brakes[apex]?.isEmpty == true { brakes[apex] = nil }
@@ -89,8 +89,8 @@ extension ZoneSet {
         var steps: [HeldSet] = []
         for set in open where !set.isCounted || isOperators {
             // The operator's own sets have displaced what they exclude; those of keys have not.
-            let mayWait = !isOperators || rules.acceptsUpdates && !isOwn(set.key)
-            if set.current == nil, mayWait, brake.obstructs(set.key, among: heldTypes) {
+            let mayWait = !isOperators || !isOwn(set.key)
+            if set.current == nil, mayWait, brake.obstructs(set.key, among: KeyedRecords.types) {
                 brake.hold(set)
             } else {
                 steps.append(set)
@@ -104,12 +104,6 @@ extension ZoneSet {
         }
         brakes[apex] = brake.isEmpty ? nil : brake
         return steps
-    }
-
-    /// The record types that the brake may hold: those of guests, or the superset that dynamic
-    /// updates may write, if the rules allow updates.
-    private var heldTypes: [RecordType] {
-        rules.acceptsUpdates ? KeyedRecords.types : RecordType.published
     }
 
     /// Returns `true` if the zone's held changes must stay held. Otherwise counts them as passed.
@@ -127,12 +121,7 @@ extension ZoneSet {
             brake.reason = reason
             return true
         }
-        if rules.remembersBrakedGuests {
-            brake.countAsPassed(atSeconds: seconds)
-        } else {
-            let passing = rules.brakesGuests ? brake.countedByGuest.count : brake.counted
-            brake.window.add(passing, atSeconds: seconds)
-        }
+        brake.countAsPassed(atSeconds: seconds)
         return false
     }
 
@@ -143,14 +132,11 @@ extension ZoneSet {
         guard brake.counted > 0 else { return nil }
         let recent = brake.window.count(atSeconds: seconds)
         let held = brake.countedByGuest.count
-        let (asked, entries) =
-            rules.brakesGuests
-            ? (brake.guestCount, guestCount(apex, with: brake))
-            : (brake.counted, count + brake.removals)
+        let entries = guestCount(apex, with: brake)
         // One guest may be the last to go.
-        let mayEmpty = rules.brakesGuests && held == 1
+        let mayEmpty = held == 1
         let reason = settings.brake.objection(
-            asked: asked, recent: recent, entries: entries + recent,
+            asked: brake.guestCount, recent: recent, entries: entries + recent,
             remaining: brake.removals > 0 && !mayEmpty ? max(0, count - keyedCount(in: apex)) : 1)
         return switch reason {
         // Snapshots keep no more than these numbers.
@@ -221,12 +207,9 @@ extension ZoneSet {
     ///
     /// The brake ignores what the operator does: a zone that left the settings, other TTLs, and a
     /// name that now belongs to a host, a name server, a zone or a static record.
-    ///
-    /// - Parameter isFirstCheck: the rules are new, so that what is held is judged as if for the
-    ///   first time.
     mutating func hold(
         since before: [DomainName: Zone], fixedNames: Set<DomainName>, isOperators: Bool,
-        isFirstCheck: Bool, atSeconds seconds: UInt64
+        atSeconds seconds: UInt64
     ) {
         var losses: [DomainName: [HeldSet]] = [:]
         for (apex, zone) in before where zones[apex] != nil {
@@ -236,9 +219,9 @@ extension ZoneSet {
                 else { continue }
                 let former = brakes[home]?.held[set.key]
                 guard !isOperators || former != nil, !origins.sightings.contains(set.key),
-                    !(rules.brakesNoKeys && isKeyed(set))
+                    !isKeyed(set)
                 else { continue }
-                let loss = loss(of: set, in: home, heldAs: isFirstCheck ? nil : former)
+                let loss = loss(of: set, in: home, heldAs: former)
                 if loss.isCounted { losses[home, default: []].append(loss) }
             }
         }
@@ -265,9 +248,6 @@ extension ZoneSet {
     /// before, it is attributed to the settings, and its new data cannot exempt it later.
     private func loss(of set: RecordSet, in apex: DomainName, heldAs former: HeldSet?) -> HeldSet {
         let wanted = zones[apex]?.set(set.key)
-        guard rules.believesSightings else {
-            return HeldSet(key: set.key, current: set, wanted: wanted)
-        }
         let isSame = former.map { $0.wanted?.data == wanted?.data } ?? false
         return HeldSet(
             key: set.key, current: set, wanted: wanted,
@@ -279,7 +259,7 @@ extension ZoneSet {
     private mutating func restore(_ apex: DomainName, _ brake: inout ZoneBrake) {
         for set in brake.held.values.sorted(by: { $0.key < $1.key }) {
             _ = zones[apex]?.replace(set.key, with: set.current)
-            for type in heldTypes {
+            for type in KeyedRecords.types {
                 let other = RecordSetKey(owner: set.key.owner, type: type)
                 guard set.current != nil, set.key.excludes(other), brake.held[other] == nil,
                     let wanted = zones[apex]?.set(other)

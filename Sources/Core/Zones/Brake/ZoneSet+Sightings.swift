@@ -8,7 +8,6 @@ extension ZoneSet {
     /// Exempts from the brake the pending changes caused by guests seen with other addresses, and
     /// adds the held PTR changes that follow. `open` has the pending changes, keyed by zone.
     mutating func markSightings(in open: inout [DomainName: [HeldSet]]) {
-        guard rules.believesSightings else { return }
         var pointers: Set<RecordSetKey> = []
         for apex in Array(open.keys) {
             let sets = (open.removeValue(forKey: apex) ?? []).map { judged($0, in: apex) }
@@ -41,14 +40,6 @@ extension ZoneSet {
         return set.asSighting
     }
 
-    /// Adds to `keys` the PTR sets of the addresses that their held changes would remove.
-    func withPointers(_ keys: Set<RecordSetKey>) -> Set<RecordSetKey> {
-        keys.reduce(into: keys) { all, key in
-            guard let apex = apex(of: key.owner), let held = brakes[apex]?.held[key] else { return }
-            all.formUnion(pointers(leftBy: held))
-        }
-    }
-
     /// The PTR records of the addresses that a name loses, if they point to this name.
     func pointers(leftBy set: HeldSet) -> [RecordSetKey] {
         guard set.key.type != .ptr, let current = set.current else { return [] }
@@ -71,7 +62,7 @@ extension ZoneSet {
     private func judged(_ set: HeldSet, in apex: DomainName) -> HeldSet {
         if followsEnding(set) { return set.asSighting }
         // A router often names a new guest before pipam does.
-        if rules.brakesNoKeys, set.current.map(isKeyed) == true { return set.asSighting }
+        if set.current.map(isKeyed) == true { return set.asSighting }
         guard let current = set.current, current.data != set.wanted?.data,
             set.key.type != .cname
         else { return set }

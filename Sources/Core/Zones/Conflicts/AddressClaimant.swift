@@ -70,14 +70,6 @@ package struct AddressClaimant {
         return (isWeak ? 1 : 0, presence, evidence.isPluggedIn ? 0 : 1)
     }
 
-    /// The guest that gets a disputed address under the rules of cluster level 1: clones are
-    /// checked first, and unplugged interfaces do not matter. `nil` if none may have it.
-    static func ownerAtLevelOne(among rivals: [AddressClaimant]) -> GuestID? {
-        if isClone(rivals) { return first(of: rivals) }
-        let running = rivals.filter(\.evidence.isRunning)
-        return onlyOne(of: running.isEmpty ? rivals : running)
-    }
-
     /// Whether all rivals have the same known MAC address.
     private static func isClone(_ rivals: [AddressClaimant]) -> Bool {
         let macs = Set(rivals.map(\.evidence.mac))

@@ -1,7 +1,7 @@
 package import Inventory
 
 /// Whether the guest runs, as far as it decides who gets a disputed name or address; the best
-/// first. At level 1 all count as running.
+/// first.
 package enum Presence: Hashable, Sendable, Comparable {
     /// The guest runs, or was stopped less than `GuestPast.restartSeconds` ago.
     case running
@@ -127,20 +127,16 @@ extension ClaimIndex {
     }
 
     /// Decides which of the guests that claim a name gets it, and stores the result.
-    mutating func award(_ name: DomainName, by rules: DerivationRules) {
+    mutating func award(_ name: DomainName) {
         guard let rivals = claimants[name], rivals.count > 1 else {
             if !holders.isEmpty { holders[name] = nil }
             return
         }
         visitCount += rivals.count
-        if rules.awardsTogether {
-            holders[name] = NameClaimant.holder(among: rivals) { holdsTargets($0) }
-        } else {
-            holders[name] = NameClaimant.first(among: rivals)
-        }
+        holders[name] = NameClaimant.holder(among: rivals) { holdsTargets($0) }
     }
 
-    /// Who will have a name after the next commit, from level 2 on.
+    /// Who will have a name after the next commit.
     func nextHolder(of name: DomainName) -> NameClaimant? {
         NameClaimant.holder(among: claimants(of: name)) { holdsTargets($0) }
     }

@@ -34,7 +34,7 @@ extension ZoneSet {
             touched.addresses.insert(address.address)
             touchNames(at: address)
         }
-        if rules.awardsTogether { touchAwards() }
+        touchAwards()
     }
 
     /// Marks what a change of owner affects indirectly. The owner of a name affects who gets an
@@ -81,7 +81,7 @@ extension ZoneSet {
 extension ZoneSet {
     /// Decides who has the names and addresses that were touched.
     mutating func award() {
-        for name in touched.names { index.award(name, by: rules) }
+        for name in touched.names { index.award(name) }
         for address in touched.addresses {
             for domain in index.routingDomains {
                 let scoped = ScopedAddress(address, in: domain)
@@ -99,7 +99,7 @@ extension ZoneSet {
     /// Decides anew who gets each name and address that several guests claim.
     mutating func awardEverything() {
         index.clearAwards()
-        for name in index.disputedNames { index.award(name, by: rules) }
+        for name in index.disputedNames { index.award(name) }
         for address in index.disputedAddresses {
             index.setOwner(owner(of: address), of: address)
         }
@@ -107,10 +107,7 @@ extension ZoneSet {
 
     /// Who has an address that several guests claim; `nil` if nobody may.
     private func owner(of address: ScopedAddress) -> GuestID? {
-        let rivals = namedClaimants(of: address)
-        return rules.awardsTogether
-            ? AddressClaimant.owner(among: rivals)
-            : AddressClaimant.ownerAtLevelOne(among: rivals)
+        AddressClaimant.owner(among: namedClaimants(of: address))
     }
 
     /// The name under which a guest has an address in DNS; `nil` if it has none.
@@ -132,7 +129,7 @@ extension ZoneSet {
         var rivals: [AddressClaimant] = []
         for place in index.places(of: address) where rivals.last?.guest != place.guest {
             guard let claim = index.claim(at: place),
-                !rules.awardsTogether || hasName(claim.claim, place.guest),
+                hasName(claim.claim, place.guest),
                 let rival = AddressClaimant(claim, of: place.guest)
             else { continue }
             rivals.append(rival)

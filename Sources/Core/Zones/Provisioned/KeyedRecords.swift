@@ -7,7 +7,7 @@ package struct KeyedSet: Hashable, Sendable {
     package var records: RecordSet
     /// When the set was made, in seconds since 1970.
     package let sinceSeconds: UInt64
-    /// When it was last written, even unchanged, in seconds since 1970; `nil` below level 5.
+    /// When it was last written, even unchanged, in seconds since 1970; `nil` before 0.5.0.
     package var writtenSeconds: UInt64?
     /// The set is from a zone file, and the key's client has not written it since.
     package var isImported = false

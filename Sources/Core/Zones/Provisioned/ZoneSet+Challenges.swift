@@ -14,7 +14,7 @@ extension ZoneSet {
     package mutating func setACMEKeys(_ names: Set<String>) {
         let changed = acmeKeys.symmetricDifference(names)
         acmeKeys = names
-        guard rules.sharesChallenges, !changed.isEmpty else { return }
+        guard !changed.isEmpty else { return }
         for set in provisioned.keyed.all where changed.contains(set.keyName) {
             setKeyed(set, at: set.records.key, of: set.keyName)
         }
@@ -26,7 +26,7 @@ extension ZoneSet {
     /// - Parameter earlier: the published sets of keys at that name.
     func joins(_ set: KeyedSet, _ earlier: [KeyedSet]) -> Bool {
         let key = set.records.key
-        guard rules.sharesChallenges, key.type == .txt else { return false }
+        guard key.type == .txt else { return false }
         let own = statics.sets[key]
         let others = earlier.filter { $0.records.key == key }
         let octets = (others + [set]).reduce(own?.answerOctets ?? 0) {

@@ -29,7 +29,7 @@ extension ZoneSet {
     /// effect at `commit`, where the brake lets it through.
     package mutating func setKeyed(_ set: KeyedSet?, at key: RecordSetKey, of keyName: String) {
         markOwnSetTouched(key)
-        if rules.brakesNoKeys, self.set(key).map(isKeyed) ?? true { touched.keyedSets.insert(key) }
+        if self.set(key).map(isKeyed) ?? true { touched.keyedSets.insert(key) }
         provisioned.keyed.replace(key, of: keyName, with: set)
         touched.names.insert(key.owner)
         if let address = address(ofPointer: key.owner) { touched.addresses.insert(address) }
@@ -73,7 +73,6 @@ extension ZoneSet {
     func keyedCount(in apex: DomainName) -> Int {
         guard let zone = zones[apex] else { return 0 }
         let sets = provisioned.keyed.byName.values.joined().map(\.records)
-        guard rules.sharesChallenges else { return sets.count { zone.sets[$0.key] == $0 } }
         return Set(sets.map(\.key)).count { zone.sets[$0].map(isKeyed) == true && !isOwn($0) }
     }
 

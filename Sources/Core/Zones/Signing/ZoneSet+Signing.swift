@@ -81,6 +81,28 @@ extension ZoneSet {
         return begin(publication)
     }
 
+    /// Applies a publication although this node may have derived another content or serial than the
+    /// leader that signed it. A refusal would make all later rounds stale, and the zone unsigned.
+    package mutating func impose(_ publication: ZonePublication) throws(PublicationError) {
+        let apex = publication.apex
+        guard zones[apex] != nil, let round = signed[apex]?.round else { throw .notSigned }
+        // The leader repeats a zone's first round if the zone has changed meanwhile.
+        let isRepeat =
+            publication.round + 1 == round
+            && publication.changed.contains { $0.key.type == .dnskey }
+        guard publication.round == round || isRepeat else { throw .stale(round: round) }
+        try publication.check()
+        signed[apex]?.round = publication.round
+        _ = writeSigned(publication)
+        guard publication.holdsAuthority, isServedSigned(apex) || publication.isComplete else {
+            return
+        }
+        setSerial(publication.serial, of: apex)
+        review([RecordSetKey(owner: apex, type: .soa)], in: apex)
+        signed[apex]?.isServed = true
+        updateJournal(apex, since: nil)
+    }
+
     /// Writes the leader's signed changes into the signed zone, and returns them for the journal.
     private mutating func writeSigned(_ publication: ZonePublication) -> [ZoneJournal.Change] {
         let apex = publication.apex

@@ -56,14 +56,7 @@ package struct RecordFinding: Hashable, Sendable {
 
 extension RecordFinding: CustomStringConvertible {
     /// What is wrong, with the set's name and type in front.
-    package var description: String {
-        guard kind == .redirectionAboveNames else { return storedText }
-        return "\(key): a DNAME redirects all names below it, and some of those have records or "
-            + "are zones; remove them first"
-    }
-
-    /// The same in the words that levels 1 to 4 store in a refusal, which may not change.
-    package var storedText: String { "\(key): \(text)" }
+    package var description: String { "\(key): \(text)" }
 
     private var text: String {
         switch kind {
@@ -73,7 +66,9 @@ extension RecordFinding: CustomStringConvertible {
         case .aliasNotAlone: "a CNAME can have no other records beside it"
         case .several(let type): "a name has one \(type) record at most"
         case .belowRedirection: "lies below a DNAME, which answers for all names there"
-        case .redirectionAboveNames: "there are records below, for which a DNAME would answer"
+        case .redirectionAboveNames:
+            "a DNAME redirects all names below it, and some of those have records or are zones; "
+                + "remove them first"
         case .redirectionBesideDelegation: "a DNAME and a delegation exclude each other"
         case .wildcardDivision: "a wildcard can neither be delegated nor redirected"
         case .signerAtApex: "the DS records of a zone belong to the zone above it"

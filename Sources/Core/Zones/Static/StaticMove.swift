@@ -28,11 +28,11 @@ extension ZoneSet {
     /// added or removed, the outer one keeps its delegation. All other sets belong to the innermost
     /// zone that holds their name.
     package func staticMoves(under settings: ZoneSettings) -> [StaticMove] {
-        guard settings.rules.separatesZones else { return [] }
+        guard settings.rules.replay.separatesZones else { return [] }
         let apexes = Apexes(
             names: Set(settings.forward + settings.reverse.map(\.apex))
                 .union(statics.zones.keys))
-        let isRising = !rules.separatesZones
+        let isRising = !rules.replay.separatesZones
         let moved = statics.cuts.flatMap { outer, sets in
             sets.keys.compactMap { key -> StaticMove? in
                 let source = StaticKey(key, outer: outer)
@@ -78,7 +78,7 @@ extension ZoneSet {
     }
 
     /// The moves that keep a delegation's DS, NS and glue in the outer zone when the delegated name
-    /// becomes a zone here. `isRising` means that the cluster is leaving level 1.
+    /// becomes a zone here. `isRising` means that the zones were not separate so far.
     private func delegation(
         of inner: DomainName, to outer: DomainName, isRising: Bool
     ) -> [StaticMove] {
@@ -90,7 +90,7 @@ extension ZoneSet {
                     source: StaticKey(key), target: StaticKey(key, outer: outer), isCopy: isCopy))
         }
         add(RecordSetKey(owner: inner, type: .ds), false)
-        // At level 1 the two zones shared one NS set, which was the inner one's.
+        // The two zones shared one NS set, which was the inner one's.
         let key = RecordSetKey(owner: inner, type: .ns)
         guard !isRising, let servers = statics.sets[key] else { return moves }
         add(key, true)

@@ -9,8 +9,7 @@ package struct StaticZone: Hashable, Sendable {
     package var contact: DomainName?
     /// The times of an SOA record.
     package var times: Times?
-    /// When the zone is removed with all its records, in seconds since 1970; `nil` for never. From
-    /// level 2 on.
+    /// When the zone is removed with all its records, in seconds since 1970; `nil` for never.
     package var endsAtSeconds: UInt64?
 
     /// The four timers of an SOA record (RFC 1035 section 3.3.13) and its TTL, in seconds.
@@ -24,7 +23,7 @@ package struct StaticZone: Hashable, Sendable {
         /// How long a negative answer may be kept (RFC 2308 section 4).
         package var negative: UInt32
         /// The SOA record's own TTL, which also limits negative answers (RFC 2308 section 3); `nil`
-        /// for the value of `negative`. From level 2 on.
+        /// for the value of `negative`.
         package var ttl: UInt32?
 
         package init(

@@ -12,11 +12,9 @@ struct TouchedNames: Sendable {
     var claimedAddresses: Set<ScopedAddress> = []
     /// Names at which a delegation or redirection came or went.
     var divisions: Set<DomainName> = []
-    /// Names at which static or provisioned sets changed; `true` if one was static or fixed before.
-    private(set) var wasOwn: [DomainName: Bool] = [:]
-    /// The types of the changed sets at each name in `wasOwn`.
+    /// The types of the static or provisioned sets that changed, by name.
     private(set) var ownTypes: [DomainName: [RecordType]] = [:]
-    /// The types of the static and fixed sets that these names had before. Empty at level 1.
+    /// The types of the static and fixed sets that these names had before.
     private(set) var formerTypes: [DomainName: Set<RecordType>] = [:]
     /// Zones whose delegations of inner zones changed.
     var outerZones: Set<DomainName> = []
@@ -25,20 +23,15 @@ struct TouchedNames: Sendable {
 
     /// Whether the operator made the pending changes. They come from one command, so from one
     /// author.
-    var isOperators: Bool { !wasOwn.isEmpty || isAboutGuest }
+    var isOperators: Bool { !ownTypes.isEmpty || isAboutGuest }
     /// Whether the changes come from an operator's command about a guest.
     var isAboutGuest = false
 
     /// Notes that a static or provisioned set changes.
     ///
     /// - Parameter types: those of everything at the name that is no guest's.
-    mutating func recordTouched(
-        _ key: RecordSetKey, wasOwn: Bool, types: @autoclosure () -> Set<RecordType>
-    ) {
-        if self.wasOwn[key.owner] == nil {
-            self.wasOwn[key.owner] = wasOwn
-            formerTypes[key.owner] = types()
-        }
+    mutating func recordTouched(_ key: RecordSetKey, types: Set<RecordType>) {
+        if formerTypes[key.owner] == nil { formerTypes[key.owner] = types }
         ownTypes[key.owner, default: []].append(key.type)
     }
 }

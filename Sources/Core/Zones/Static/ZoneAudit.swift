@@ -64,7 +64,7 @@ package struct ZoneAudit: Sendable {
             findings.append(RecordFinding(.belowRedirection, at: key))
         }
         // A set that only moves into the new zone is no change, and was not checked above.
-        if let newApex = scope.newApex, zones.rules.refusesAliasAtNewApex,
+        if let newApex = scope.newApex, zones.rules.replay.refusesAliasAtNewApex,
             typesByName[newApex] == nil, types(at: newApex).contains(.cname)
         {
             findings.append(RecordFinding(.aliasAtApex, at: .init(owner: newApex, type: .cname)))
@@ -171,7 +171,9 @@ extension ZoneAudit {
 
     /// A new zone would be delegated below a name that a DNAME of the zone around it answers for.
     private func isRedirected(_ newApex: DomainName) -> Bool {
-        guard zones.rules.separatesZones, let outer = zones.apex(of: newApex) else { return false }
+        guard zones.rules.replay.separatesZones, let outer = zones.apex(of: newApex) else {
+            return false
+        }
         return zones.statics.divisions(above: newApex).contains { name in
             zones.apex(of: name) == outer && staticSet(.init(owner: name, type: .dname)) != nil
         }
@@ -185,7 +187,7 @@ extension ZoneAudit {
                 && !self.types(at: other).isEmpty
         }
         let isInside = { (inner: DomainName) in
-            inner != apex && inner.isAtOrBelow(name) && self.zones.rules.separatesZones
+            inner != apex && inner.isAtOrBelow(name) && self.zones.rules.replay.separatesZones
         }
         return typesByName.keys.contains(where: isBelow)
             || zones.statics.owners.contains(where: isBelow)
@@ -329,7 +331,9 @@ extension ZoneAudit {
 
     /// A change is made in an outer zone, not in the innermost one that holds its name.
     private func isAtCut(_ key: RecordSetKey) -> Bool {
-        guard zones.rules.separatesZones, scope.zone != nil || key.type == .ds else { return false }
+        guard zones.rules.replay.separatesZones, scope.zone != nil || key.type == .ds else {
+            return false
+        }
         let home = apex(of: key.owner)
         return holder(of: key, home) != home
     }
@@ -338,7 +342,7 @@ extension ZoneAudit {
     ///
     /// - Parameter home: the innermost zone that holds its name.
     private func holder(of key: RecordSetKey, _ home: DomainName?) -> DomainName? {
-        guard zones.rules.separatesZones, let home else { return home }
+        guard zones.rules.replay.separatesZones, let home else { return home }
         if let zone = scope.zone { return home.isAtOrBelow(zone) ? zone : home }
         guard key.type == .ds, key.owner == home else { return home }
         return home.parent.flatMap(apex) ?? home

@@ -26,14 +26,6 @@ package struct HeardPort: Hashable, Sendable {
         self.addresses = addresses
     }
 
-    /// A copy without DHCPv6 leases, which clusters below feature level 6 do not support.
-    package var withoutIPv6Leases: HeardPort {
-        var port = self
-        port.addresses.removeAll(where: \.isIPv6Lease)
-        port.leases.removeAll { $0.address.isIPv6 }
-        return port
-    }
-
     /// Returns the evidence for one address; `nil` if it was not heard on this port.
     package subscript(address: IPAddress) -> HeardAddress? {
         addresses.first { $0.address == address }

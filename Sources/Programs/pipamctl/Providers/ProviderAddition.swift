@@ -17,7 +17,6 @@ struct ProviderAddition {
                     + "read nor change",
                 remedy: "change it and the settings by hand, or move the secret to a file")
         }
-        if request.copiesAuthority, session.host.isProxmox { try await checkVersions() }
         var files = try request.files(session, isKeyFree: before.isUpdateKeyFree)
         let forecast = try settleZones(in: &files)
         if let obstacle = forecast.obstacle {
@@ -96,16 +95,6 @@ struct ProviderAddition {
         guard session.isAsked else { return true }
         return try session.questions.ask(
             "Do without these reverse names", "yes", SetupQuestions.isYes)
-    }
-
-    /// An earlier agent cannot read a CA in Proxmox's file system, and would not start with it.
-    private func checkVersions() async throws {
-        let level = try await session.client.answer(to: ClusterAPI.status()).highestLevel
-        guard level >= Level.v080 else {
-            throw ControlError.conflict(
-                "--ca-file needs version 0.8.0 on every host",
-                remedy: "upgrade the others first, or use --fingerprint")
-        }
     }
 
     private func tried(_ files: ProviderFiles) throws(ControlError) -> ProviderForecast {

@@ -90,7 +90,6 @@ struct Resolver: AsyncParsableCommand {
                 let forwarding = try await client.answer(to: ZoneAPI.forwarding())
                 let number = try await client.publishedGuest(guest)
                 let check = ResolverCheck(forwarding) { resolver in
-                    // An agent of an earlier version does not have this operation.
                     (try? await client.answer(to: ResolverAPI.firewall(resolver.address)))?.commands
                         ?? []
                 }

@@ -26,17 +26,12 @@ struct AddressTagSetup {
     let isOn: Bool
     let client: ControlClient
 
-    /// Throws unless this is a Proxmox host and all cluster members support address tags.
-    static func check(on host: SetupHost, isKnownToAllHosts: Bool) throws(ControlError) {
+    /// Throws unless this is a Proxmox host.
+    static func check(on host: SetupHost) throws(ControlError) {
         guard host.isProxmox else {
             throw .invalid(
                 "only pipam on a Proxmox VE host can write address tags",
                 remedy: "leave the option out, or install pipam on the host")
-        }
-        guard isKnownToAllHosts else {
-            throw .conflict(
-                "address tags need version 0.6.0 on every host",
-                remedy: "upgrade the hosts that pipamctl cluster members shows with an older one")
         }
     }
 

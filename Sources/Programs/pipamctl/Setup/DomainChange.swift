@@ -95,22 +95,8 @@ struct DomainChange: Hashable {
     }
 
     private func addZone(ends: Bool, _ client: ControlClient) async throws {
-        guard ends else {
-            _ = try await client.answer(to: ZoneAPI.add(.init(zone: former)))
-            return
-        }
-        do {
-            _ = try await client.answer(to: ZoneAPI.add(.init(zone: former, days: Self.days)))
-        } catch ControlError.unavailable {
-            // A member with an older version does not support zones that expire.
-            _ = try await client.answer(to: ZoneAPI.add(.init(zone: former)))
-            StandardStreams.complain(
-                prose: """
-                    pipamctl: a host of the cluster has an older version, so remove the names \
-                    under \(former) by hand after \(end): \
-                    pipamctl zone remove --with-records \(former)
-                    """)
-        }
+        let days = ends ? Self.days : nil
+        _ = try await client.answer(to: ZoneAPI.add(.init(zone: former, days: days)))
     }
 }
 

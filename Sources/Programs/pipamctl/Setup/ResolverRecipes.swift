@@ -12,7 +12,7 @@ struct ResolverRecipes {
         let wanted = Self.letters(text)
         let exact = names.first { Self.letters($0) == wanted }
         var begun = names.filter { Self.letters($0).hasPrefix(wanted) }
-        // An abbreviation that 0.5.0 accepted keeps its meaning.
+        // An abbreviation that also fits one of these means the other recipe.
         if begun.count > 1 { begun.removeAll(where: ["macos", "tailscale", "wireguard"].contains) }
         guard !wanted.isEmpty, let name = exact ?? (begun.count == 1 ? begun[0] : nil) else {
             throw .invalid(

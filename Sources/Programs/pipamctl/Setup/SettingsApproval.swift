@@ -75,10 +75,6 @@ struct SettingsApproval {
             }
         }
         guard try await approve(preview.held, with: change) else { return keepWaiting(change) }
-        if preview.isBraked {
-            _ = try await client.answer(
-                to: ProviderAPI.apply(.init(force: true, provider: PlanQuery.ownProvider)))
-        }
         try await change?.keepFormerNames(client)
         return true
     }

@@ -167,19 +167,24 @@ struct Setup: AsyncParsableCommand {
         }
     }
 
+    /// Settings that are written now could neither be put in force, nor be read by older hosts.
+    private static func refuse(duringPauseOf cluster: ClusterStatusAnswer) throws(ControlError) {
+        guard let pause = cluster.problems?.first(where: { $0.code == "upgrade_unfinished" })
+        else { return }
+        throw .unavailable(pause.message, remedy: pause.remedy)
+    }
+
     private func setUp(_ host: SetupHost) async throws {
         let service = try AgentService()
         let program = host.isProxmox ? try Self.accountProgram() : nil
         let client = ControlClient(socketPath: CommonOptions.socketPath(socket))
         let cluster = try? await client.answer(to: ClusterAPI.status())
+        if let cluster { try Self.refuse(duringPauseOf: cluster) }
         let questions = SetupQuestions(
             given: try given(), isAsked: isAsked && !dryRun,
             commonLevel: cluster?.standing == .member ? cluster?.highestLevel : nil,
             isFocused: try (changesNames || hasSwitch) && !SetupSettings(host).domains.isEmpty)
-        if addressTags != nil {
-            try AddressTagSetup.check(
-                on: host, isKnownToAllHosts: questions.allHostsKnow(.addressTags))
-        }
+        if addressTags != nil { try AddressTagSetup.check(on: host) }
         let seen = await GuestNetwork.seen(by: client)
         let known = (try? await client.answer(to: NetworkAPI.list()).networks) ?? []
         if questions.asksAll {

@@ -1,4 +1,5 @@
 import Control
+import Inventory
 import TerminalText
 
 /// The questions about the web page.
@@ -8,8 +9,8 @@ extension SetupQuestions {
     func switchPage(in settings: inout SetupSettings, on host: SetupHost) throws {
         let isFirst = settings.domains.isEmpty
         // Without an agent, the versions of the other hosts are unknown.
-        let isKnown = commonLevel != nil || isFirst || host.otherNodes.isEmpty
-        let canShare = host.isProxmox && isKnown && allHostsKnow(.page)
+        let isKnown = commonLevel.map { $0 >= Level.v090 } ?? (isFirst || host.otherNodes.isEmpty)
+        let canShare = host.isProxmox && isKnown
         guard let isWanted = try given.servesPage ?? servesPage(settings, isShared: canShare)
         else { return }
         // A no to the question must not end a page that another host has turned on for itself.

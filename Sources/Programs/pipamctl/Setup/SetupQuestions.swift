@@ -163,7 +163,7 @@ struct SetupQuestions {
     /// it cannot prompt, it turns listening on for a new cluster only.
     func listensToGuests(_ settings: SetupSettings) throws -> Bool? {
         if let answer = given.listensToGuests { return answer }
-        guard settings.listensToGuests == nil, allHostsKnow(.listening) else { return nil }
+        guard settings.listensToGuests == nil else { return nil }
         guard asksAll else { return settings.domains.isEmpty ? true : nil }
         try StandardStreams.emit(
             prose: """
@@ -183,7 +183,7 @@ struct SetupQuestions {
     /// - Parameter listens: the answer of `listensToGuests`.
     func extendsListening(_ settings: SetupSettings, listens: Bool?) throws -> Bool? {
         guard settings.asksGuests == nil || settings.hearsDevices == nil,
-            listens ?? settings.listensToGuests ?? false, allHostsKnow(.askingGuests)
+            listens ?? settings.listensToGuests ?? false
         else { return nil }
         guard listens == nil else { return true }
         guard asksAll else { return nil }

@@ -86,13 +86,12 @@ package struct NetBoxAddresses: AddressServer {
     /// The custom fields with an allocation's mark.
     private func mark(for label: AddressLabel, in pool: ClaimPool, vrf: Int?) -> JSONValue {
         let mark = GuestMark(claim: label.number, of: cluster)
-        var custom = [GuestMark.field: JSONValue.string(mark.text)]
-        if label.isRecorded {
-            let place = NetBoxClaimPlace(in: pool, vrfs: vrf.map { [$0] } ?? [], defaults: defaults)
-            let written = NetBoxDescription.written(for: label).merging(place.written) { $1 }
-            custom[GuestMark.writtenField] = .object(written.mapValues(JSONValue.string))
-        }
-        return .object(custom)
+        let place = NetBoxClaimPlace(in: pool, vrfs: vrf.map { [$0] } ?? [], defaults: defaults)
+        let written = NetBoxDescription.written(for: label).merging(place.written) { $1 }
+        return .object([
+            GuestMark.field: .string(mark.text),
+            GuestMark.writtenField: .object(written.mapValues(JSONValue.string)),
+        ])
     }
 
     private func fields(

@@ -8,7 +8,7 @@ package struct ForwardedRequest: Hashable, Sendable {
     package let target: String
     /// A JSON object, or empty.
     package let body: [UInt8]
-    /// Who sent the request to the first member. Only members of level 2 and above read it.
+    /// Who sent the request to the first member.
     package var author: ControlAuthor?
 
     package init(

@@ -290,7 +290,7 @@ import Testing
         #expect(hosts.answer(100) == ["10.0.0.5"] && codes == [])
     }
 
-    @Test(arguments: [UInt32(3), 4])
+    @Test(arguments: [UInt32(3), 4, Level.v090])
     mutating func aFurtherAddressOfAVMIsNotGivenOut(level: UInt32) throws {
         hosts = try ListeningHosts(level: level)
         try start()
@@ -298,13 +298,13 @@ import Testing
         for address in alive { try speak(address) }
         try wait(15)
         let holder = hosts.state.addressTable.entry(of: ScopedAddress(try ip("10.0.0.6"))).holder
-        #expect(holder?.description == (level == 4 ? "something behind net0 of guest 100" : nil))
+        #expect(holder?.description == (level >= 4 ? "something behind net0 of guest 100" : nil))
         let request = ClaimRequest(
             pool: ClaimPool(try #require(CIDR("10.0.0.0/24"))), key: .token("x"),
             range: AddressRange(text: "10.0.0.5-10.0.0.9"), strategy: .sequential)
         try hosts.apply(.claim(request))
         #expect(
-            hosts.state.claims.map { "\($0.address)" } == [level == 4 ? "10.0.0.7" : "10.0.0.6"])
+            hosts.state.claims.map { "\($0.address)" } == [level >= 4 ? "10.0.0.7" : "10.0.0.6"])
         #expect(hosts.answer(100) == ["10.0.0.5"] && codes == [])
     }
 
@@ -359,16 +359,4 @@ import Testing
     }
 
     // MARK: Beside older members
-
-    @Test mutating func levelThreeGetsNothingThatItCannotRead() throws {
-        hosts = try ListeningHosts(level: 3)
-        try start(Self.cloudInit)
-        try start([], 101)
-        try lease("10.0.0.5")
-        try lease("10.0.0.6", 101)
-        try speak("10.0.20.1", 101, tag: 20)
-        #expect(hosts.answer(100) == ["10.0.0.9"] && hosts.answer(101) == ["10.0.0.6"])
-        let heard = hosts.state.guests.values.flatMap(\.guest.interfaces).flatMap(\.heard)
-        #expect(heard.map(\.evidence) == [.lease, .lease])
-    }
 }

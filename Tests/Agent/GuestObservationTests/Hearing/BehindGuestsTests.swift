@@ -52,12 +52,10 @@ import Testing
         try hosts.apply(.advance)
     }
 
-    @Test(arguments: [UInt32(6), 7])
-    mutating func aGuestAgentHidesNoAddressFromLevelSevenOn(level: UInt32) throws {
-        hosts = try ListeningHosts(level: level)
+    @Test mutating func aGuestAgentHidesNoAddress() throws {
         try startNodes()
         try announce(10...10)
-        #expect(try nextFree() == (level == 7 ? "10.0.0.11" : "10.0.0.10"))
+        #expect(try nextFree() == "10.0.0.11")
         #expect(hosts.answer(100) == ["10.0.0.5"] && codes == [])
     }
 
@@ -73,9 +71,7 @@ import Testing
         #expect(try nextFree() == "10.0.0.10")
     }
 
-    @Test(arguments: [Level.v070, Level.v080])
-    mutating func itEndsWithItsGuestAndAtLevelSevenWithItsNIC(level: UInt32) throws {
-        hosts = try ListeningHosts(level: level)
+    @Test mutating func itEndsWithItsGuestButNotWithItsNIC() throws {
         try startNodes()
         try announce(10...10)
         try announce(11...11, from: 101)
@@ -83,8 +79,8 @@ import Testing
         #expect(try nextFree() == "10.0.0.10" && nextFree(from: 11) == "10.0.0.12")
         try hosts.run(101, false)
         try hosts.write(101, ["net0: virtio=BC:24:11:00:09:09,bridge=vmbr0"])
-        #expect(try nextFree(from: 11) == (level == Level.v070 ? "10.0.0.11" : "10.0.0.12"))
-        #expect(try nextFree(from: 6) == (level == Level.v070 ? "10.0.0.6" : "10.0.0.7"))
+        #expect(try nextFree(from: 11) == "10.0.0.12")
+        #expect(try nextFree(from: 6) == "10.0.0.7")
         try hosts.destroy(101)
         #expect(try nextFree(from: 11) == "10.0.0.11" && nextFree(from: 6) == "10.0.0.6")
     }

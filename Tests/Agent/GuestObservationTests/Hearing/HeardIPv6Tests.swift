@@ -105,21 +105,19 @@ import Zones
         #expect(six == [] && codes == [])
     }
 
-    @Test(arguments: [(UInt32(5), true), (6, false)])
-    mutating func nobodyIsAskedBeforeLevelSixOrWithoutPermission(level: UInt32, asks: Bool) throws {
-        hosts = try ListeningHosts(level: level, asks: asks)
+    @Test mutating func nobodyIsAskedWithoutPermission() throws {
+        hosts = try ListeningHosts(asks: false)
         try boot()
         alive = ["10.0.0.5"]
         try dhcp(.request, .reply)
         try wait(300)
-        #expect(six == (level == 5 ? [Self.own] : [Self.leased, Self.own]))
+        #expect(six == [Self.leased, Self.own])
         #expect(hosts.questions.isEmpty)
     }
 
-    @Test(arguments: [UInt32(6), 7])
-    mutating func whatAFormerGuestAgentReportedIsAskedForToo(level: UInt32) throws {
+    @Test mutating func whatAFormerGuestAgentReportedIsAskedForToo() throws {
         let reported = "2001:db8:1::9"
-        hosts = try ListeningHosts(level: level)
+        hosts = try ListeningHosts()
         try start(["agent: 1"])
         try advertise()
         try hosts.agent(of: 100, says: ["10.0.0.5/24", "\(reported)/64"])
@@ -128,7 +126,7 @@ import Zones
             alive = answering
             try hosts.send([.linkLocalProbe], from: 100)
             try wait(60)
-            let isDead = answering == ["10.0.0.5"] && level == 7
+            let isDead = answering == ["10.0.0.5"]
             #expect(six == (isDead ? [] : [reported]) && hosts.answer(100) == ["10.0.0.5"])
         }
     }

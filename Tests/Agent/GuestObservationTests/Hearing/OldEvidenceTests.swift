@@ -1,6 +1,7 @@
 import ClusterState
 import HostNetwork
 import Inventory
+import Migration
 import Problems
 import Testing
 
@@ -246,16 +247,15 @@ import Testing
     }
 
     @Test mutating func theRiseToLevelEightMakesSightingsOfWhatPortsHaveHeard() throws {
-        hosts = try ListeningHosts(level: Level.v070)
+        hosts = try ListeningHosts(level: 7)
         try start()
         try speak("10.0.0.5")
         var guest = try #require(hosts.state.guest(numbered: 100)).reported
         guest.interfaces[0].heard.append(
             HeardAddress(try ip("10.0.0.10"), evidence: .traffic, sinceSeconds: hosts.now.seconds))
         try hosts.apply(.reportGuests([GuestReport(guest: guest, addresses: .observed)]))
-        hosts.state = try ReplicatedState(snapshot: hosts.state.snapshot())
         #expect(try isUsed() && hosts.state.behindGuests.addresses.isEmpty)
-        try hosts.apply(.raiseLevel(Level.v080))
+        hosts.state = Migration.finished(hosts.state)
         #expect(try isUsed() && hosts.state.behindGuests.addresses.count == 1)
     }
 }

@@ -154,7 +154,7 @@ extension Installation {
             let vnet = SDNLayout.VNet(zone: "lab", vlan: nil, lacksDHCP: false)
             let report = SDNReport(
                 layout: SDNLayout(vnets: ["vnet1": vnet], subnets: [subnet]), entries: entries)
-            for change in state.sdn.changes(by: report, routingDomains: [:], rules: state.rules) {
+            for change in state.sdn.changes(by: report, routingDomains: [:]) {
                 try hosts.apply(.changeSDN(change))
             }
         case .lease: _ = update("lease.\(Rack.domain)", .a, to: address.octets, key: "rack")

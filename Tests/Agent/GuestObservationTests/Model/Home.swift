@@ -36,11 +36,10 @@ struct Home {
     private var backup: (text: String, books: Books, world: World)?
     private(set) var restoredAt: Int?
 
-    init(habits: [Story.Habit], level: UInt32 = DerivationRules.latest.level) throws {
+    init(habits: [Story.Habit]) throws {
         world = World(habits: habits)
         pipam = try Installation(
-            asks: !habits.contains(.hostsDoNotAsk), isFromSetup: habits.contains(.startsFromSetup),
-            level: level)
+            asks: !habits.contains(.hostsDoNotAsk), isFromSetup: habits.contains(.startsFromSetup))
     }
 
     var notebook: Notebook { books.notebook }

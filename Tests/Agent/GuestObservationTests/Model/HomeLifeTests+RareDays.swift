@@ -27,11 +27,9 @@ extension HomeLifeTests {
     ]
 
     @Test(arguments: rareDays.keys.sorted())
-    func aRareDayIsRightFromLevelEightOn(situation: String) async throws {
+    func aRareDayIsRight(situation: String) async throws {
         let story = Story(events: try #require(Self.rareDays[situation]) + [.rest])
         try await story.check(situation)
         #expect(try await story.outcome().home.exercised.contains(situation))
-        var earlier = try Home(habits: [], level: Level.v070)
-        await #expect(throws: Violation.self) { try await earlier.live(story.events) }
     }
 }

@@ -58,7 +58,6 @@ extension ProblemSamples {
             .guestNotListed(101, doubt: "but node pve1 has its configuration"),
             .tokenMissing(for: [guest.id], labels: guest.label),
             .guestsNotBack([guest.id], labels: guest.label, untilSeconds: now),
-            .awaitingUpgrade([guest.id]),
             .guestPrefixEnded(guest, address: try address("2001:db8:a:1::53"), key: nil),
             .guestAddressReused(guest, address: own, by: try mac(), leaseEnd: now),
             .guestAddressContradicted(

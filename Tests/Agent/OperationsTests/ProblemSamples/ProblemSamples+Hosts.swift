@@ -47,6 +47,8 @@ extension ProblemSamples {
             .twoClusters(beside: "pve2", own: "pve1"),
             .twoClusters(directory: "/etc/pve/priv/pipam", of: "287ee8cfadb097139ada73502946dd42"),
             .hostSplitOff("pve3", isMember: true), .hostSplitOff("pve2", isMember: false),
+            .upgradeUnfinished(waitingFor: ["pve3"], hasLeader: true),
+            .upgradeUnfinished(waitingFor: ["pve2", "pve3"], hasLeader: false),
             .hostTooOld("pve3", version: "0.7.0"),
             .memberCertificate(expiry: Int64(now), hasEnded: true, .root),
             .memberCertificate(expiry: Int64(now), hasEnded: false, .otherMember),

@@ -1,4 +1,5 @@
 import ClusterState
+import Control
 import Inventory
 import Planning
 import Problems
@@ -46,7 +47,10 @@ extension ProblemSamples {
             .providerLacksPermission("netbox", ["dcim.view_device"]),
             .providerNameShared("powerdns", entries: ["mail.example.com. AAAA"]),
             .providersDiffer(on: "pve3", leader: "pve1", keys: ["dns.webhook.own.url"]),
-            .providerNeedsAttention("powerdns", leader: "pve1"),
+            Problem(
+                unknown: ReportedProblem(
+                    about: "providers", message: "powerdns is full", remedy: "remove a zone"),
+                of: "pve1"),
         ] + claimedAddresses
     }
 

@@ -4,9 +4,11 @@ import Inventory
 import Records
 import TestSupport
 import Testing
-import Zones
 
+@testable import AgentTestSupport
 @testable import Operations
+@testable import StateStorage
+@testable import Zones
 
 /// An owner replaces keys, changes TTLs, stops signing and takes that back, while agents restart.
 /// The owner does at the parent only what `zone dnssec status` says, and at once.
@@ -23,9 +25,9 @@ import Zones
         /// The shortest TTL that the owner sets.
         var shortestTTL: UInt32 = 30
 
-        init(seed: UInt64, level: UInt32? = nil) async throws {
+        init(seed: UInt64) async throws {
             random = SeededRandom(seed: seed)
-            agent = try await SteppedSigning(level: level)
+            agent = try await SteppedSigning()
             let isSeparate = Bool.random(using: &random)
             request = SigningEnableRequest(
                 zone: Self.zone, separateKeys: isSeparate,
@@ -177,18 +179,23 @@ import Zones
         try await world.finish()
     }
 
-    /// Below level 8 the state has no times, and a TTL that was lowered long ago is not known.
+    /// A state from before 0.8.0 has no times, and a TTL that was lowered long ago is not known.
     @Test(arguments: seeds(1...16)) func aRolloverOfAnEarlierLevelEnds(seed: UInt64) async throws {
-        let world = try await World(seed: seed, level: Level.v070)
+        let world = try await World(seed: seed)
         world.shortestTTL = 2 * 86_400
         try await world.begin()
         try await world.run(for: 3 * World.day)
         try await world.roll()
         try await world.run(for: world.any(1, 5_000, World.day, 3 * World.day))
-        #expect(await world.agent.state.zones.signed[world.agent.apex]?.caches == nil)
+        await world.agent.alone.stateStore.forgetCacheTimes()
         world.agent.restart()
-        try await world.agent.propose(.raiseLevel(Level.v080))
         try await world.put("mail", ttl: 30)
         try await world.finish()
+    }
+}
+
+extension StateStore {
+    fileprivate func forgetCacheTimes() {
+        for apex in state.zones.signed.keys { state.zones.signed[apex]?.caches = nil }
     }
 }

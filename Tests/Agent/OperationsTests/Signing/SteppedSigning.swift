@@ -23,18 +23,18 @@ final class SteppedSigning {
 
     let apex: DomainName
     let control: Subjects
-    private let alone: AloneKeeper
+    let alone: AloneKeeper
     private let service: SigningService
     private let clock = Clock()
     /// All that a leader keeps in memory.
     private var signers: [DomainName: CachedZoneSigner] = [:]
 
-    init(level: UInt32? = nil) async throws {
+    init() async throws {
         let cluster = SampleCluster()
         let clock = clock
         clock.seconds.withLock { $0 = cluster.seconds }
         apex = try #require(DomainName("example.com"))
-        alone = try await StateStore.alone(nowSeconds: cluster.seconds, level: level)
+        alone = try await StateStore.alone(nowSeconds: cluster.seconds)
         try await alone.stateStore.propose(
             [.configure(try cluster.settings())], atSeconds: cluster.seconds)
         let secrets = SecretStore()
@@ -47,19 +47,6 @@ final class SteppedSigning {
         service = SigningService(
             stateStore: alone.stateStore, signing: subjects.signing, logger: Logger(label: "test"),
             clock: { clock.seconds.withLock { $0 } })
-        if level != nil { try await upgradeMember() }
-    }
-
-    /// The only member knows the latest level, and has the cluster's secret.
-    private func upgradeMember() async throws {
-        let node = NodeID(high: 1, low: 1)
-        let key = [UInt8](repeating: 1, count: Member.sealingKeyOctets)
-        let report = MemberReport(
-            node: node, version: "2", level: Level.v080, addresses: [], sealingKey: key)
-        try await propose(.reportMember(report))
-        let copy = SecretCopy(
-            node: node, sealingKey: key, box: Array(repeating: 2, count: SecretCopy.boxOctets))
-        try await propose(.keepSecret(SecretOffer(id: 1, copies: [copy])))
     }
 
     var now: UInt64 { clock.seconds.withLock { $0 } }

@@ -24,7 +24,7 @@ enum EntryKind: Hashable {
     }
 
     enum Settings: CaseIterable {
-        case configure, settle, changeNetwork, stageBackup, restoreBackup
+        case configure, settle, changeNetwork, stageBackup, restoreBackup, adopt
     }
 
     enum Sightings: CaseIterable {
@@ -77,6 +77,7 @@ extension Command.Body {
         case .changeNetwork: .settings(.changeNetwork)
         case .stageBackup: .settings(.stageBackup)
         case .restoreBackup: .settings(.restoreBackup)
+        case .adopt: .settings(.adopt)
         case .reportGuests: .sightings(.guests)
         case .reportHosts: .sightings(.hosts)
         case .reportGone: .sightings(.gone)

@@ -1,5 +1,6 @@
 import ClusterState
 import Inventory
+import Migration
 import Records
 import Zones
 
@@ -37,7 +38,8 @@ enum LogEntry {
         let index = state.index + 1
         switch self {
         case .proposal(let bytes):
-            let applied = try state.apply(proposal: bytes, index: index)
+            let proposal = try Proposal(decoding: bytes, cluster: state.cluster)
+            let applied = try Migration.apply(proposal, at: index, to: &state)
             return Self.effect(of: applied, on: state)
         case .membership(let change):
             return Effect(membership: try state.apply(change, index: index))
@@ -56,7 +58,11 @@ enum LogEntry {
             return effect
         }
         effect.outcomes = applied.outcomes
-        effect.changes = applied.changes
+        effect.changes = applied.changes.map { change in
+            // The sets of a whole zone come in no order.
+            guard case .replaced(let apex, let sets) = change else { return change }
+            return .replaced(apex: apex, sets: sets.sorted { $0.key < $1.key })
+        }
         effect.steps = state.lastSteps
         if last.command.body == .advance { effect.expiredClaims = Set(state.expiredClaims) }
         return effect

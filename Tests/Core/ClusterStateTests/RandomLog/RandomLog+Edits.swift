@@ -29,7 +29,7 @@ extension RandomLog {
             }
             return revision.map { .edit(.undo(order: $0.order)) }
         case .forget:
-            try submit(.reportGuests([state.rules.readable(plainReport(on: "lost"))]))
+            try submit(.reportGuests([plainReport(on: "lost")]))
             return .edit(.forget(state.guests.keys.sorted().filter(state.isForgettable)))
         case .mute:
             let subjects = ["pve2", "\(guest()?.guest.id.vmid ?? 100)"]

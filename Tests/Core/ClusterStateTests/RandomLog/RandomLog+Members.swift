@@ -54,8 +54,8 @@ extension RandomLog {
         case .found: return .found(StateUnderTest.cluster, founder: member)
         case .report:
             var report = report(of: member)
-            report.isUninstalled = state.rules.delegatesToMembers && oneIn(3)
-            report.name = state.rules.renamesMembers && oneIn(2) ? "pve\(newNumber())" : nil
+            report.isUninstalled = oneIn(3)
+            report.name = oneIn(2) ? "pve\(newNumber())" : nil
             try submit(.reportMember(report), by: member)
             return nil
         case .requestJoin:

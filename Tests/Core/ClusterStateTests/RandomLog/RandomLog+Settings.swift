@@ -23,6 +23,11 @@ extension RandomLog {
                 .settleSettings(version: $0.version, isApproved: oneIn(3))
             }
         case .changeNetwork: return .changeNetwork(try networkChange())
+        case .adopt:
+            try submit(.adopt(.request))
+            guard state.adoptionIndex != nil else { return nil }
+            for command in state.adoptingCommands(as: UInt64(newNumber())) { try submit(command) }
+            return nil
         case .stageBackup: return try restoringCommands().first
         case .restoreBackup:
             for command in try restoringCommands() { try submit(command) }
@@ -36,7 +41,7 @@ extension RandomLog {
         settings.graceSeconds = any(0, 600)
         settings.zones.catalog = oneIn(3) ? DomainName("catalog.invalid") : nil
         settings.providers["powerdns"] = oneIn(4) ? nil : ProviderSettings(address: any("a", "b"))
-        if state.rules.publishesAddedZones { settings.providers["powerdns"]?.getsAddedZones = true }
+        settings.providers["powerdns"]?.getsAddedZones = true
         if oneIn(2) {
             var view = ProviderView(zones: [try StateUnderTest.name("example.com")])
             view.hasPrivateAddresses = oneIn(2)
@@ -75,7 +80,7 @@ extension RandomLog {
         let usable = steps.map(\.state).filter { state.objection(toRestoring: $0) == nil }
         var backup = usable.first ?? state
         backup.trimForBackup()
-        backup = try ReplicatedState(snapshot: backup.snapshot())
+        backup = try ReplicatedState(anySnapshot: backup.snapshot())
         backup.handOver(to: StateUnderTest.cluster, keys: [:])
         return backup.restoringCommands(as: UInt64(newNumber()))
     }

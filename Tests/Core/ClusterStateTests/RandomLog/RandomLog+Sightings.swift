@@ -11,7 +11,7 @@ import Zones
 extension RandomLog {
     func command(sightings kind: EntryKind.Sightings) throws -> Command.Body? {
         switch kind {
-        case .guests: return .reportGuests(try reports().map(state.rules.readable))
+        case .guests: return .reportGuests(try reports())
         case .hosts:
             let names = ["pve1"] + half(of: ["pve2", "pve3"])
             return .reportHosts(names.map { Host(name: $0, addresses: [address()]) })
@@ -20,7 +20,7 @@ extension RandomLog {
             return .reportSDN(
                 SDNPublishing(zones: half(of: state.settings.naming.zones), hasReverse: oneIn(2)))
         case .sdn: return .changeSDN(try sdnChange())
-        case .links: return .reportLinks(state.rules.readable(try links()))
+        case .links: return .reportLinks(try links())
         case .devices: return .reportDevices(try deviceReport())
         case .resolver:
             let resolver = try pick(after: .edits(.watch)) { state.resolvers.all }
@@ -110,7 +110,7 @@ extension RandomLog {
             SDNEntry(address(), zone: "zone1", mac: try mac(), vmid: vmid(), hostName: label())
         }
         return SDNChange(
-            layout: state.rules.readable(layout), entries: entries,
+            layout: layout, entries: entries,
             removed: half(of: state.sdn.whole?.entries ?? []))
     }
 
@@ -143,7 +143,7 @@ extension RandomLog {
         let devices = try (0..<number(2...8)).map { _ in
             var device = Device(address(), mac: try mac(), isReply: oneIn(3))
             if oneIn(4) { device.conflict = .init(holderMAC: try mac(), seconds: cluster.time) }
-            if state.rules.keepsSightings, oneIn(3) {
+            if oneIn(3) {
                 device.port = Device.Port(vmid: vmid(), interface: "net0", vlan: VLANID(20))
             }
             return device
@@ -154,6 +154,6 @@ extension RandomLog {
         }
         return DeviceReport(
             devices, in: try pool(), wasAsked: oneIn(3), scanned: scanned,
-            silent: state.rules.keepsSightings ? half(of: half(of: known)).map(\.key) : [])
+            silent: half(of: half(of: known)).map(\.key))
     }
 }

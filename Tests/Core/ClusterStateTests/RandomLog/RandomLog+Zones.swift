@@ -139,6 +139,6 @@ extension RandomLog {
             apex: apex, round: signed.round, serial: serial,
             changed: sets.map { $0.signed(with: [signature]) },
             removed: keys.filter { zone.set($0) == nil }, isComplete: isComplete,
-            caches: state.rules.storesCacheTimes ? caches : nil)
+            caches: caches)
     }
 }

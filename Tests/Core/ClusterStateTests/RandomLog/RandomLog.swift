@@ -44,15 +44,14 @@ final class RandomLog {
         .members(.raiseLevel): 2,
     ]
 
-    /// Of four seeds, one stays at the latest level and one at the level before it. One rises from
-    /// there, and one from an earlier level.
+    /// Of four seeds, one stays at the latest level and one at the level before it. Two rise from
+    /// there.
     ///
     /// - Parameter levels: the first and the last level, whatever the seed.
     init(seed: UInt64, levels: ClosedRange<UInt32>? = nil) throws {
         let latest = DerivationRules.latest.level
         var order = SeededRandom(seed: seed)
-        let earlier = UInt32.random(in: 1...latest - 2, using: &order)
-        let level = levels?.lowerBound ?? [earlier, latest, latest - 1, latest - 1][Int(seed % 4)]
+        let level = levels?.lowerBound ?? (seed % 4 == 1 ? latest : latest - 1)
         lastLevel = levels?.upperBound ?? (seed % 4 == 2 ? level : latest)
         random = RandomInventory(seed: seed)
         cluster = try ClusterUnderTest(["pve1", "pve2"], level: level)
@@ -86,17 +85,17 @@ final class RandomLog {
         }
     }
 
-    /// Proposes a command as the state store would: not below its level, and without later fields.
+    /// Proposes a command as the state store would: not below its level.
     func submit(_ body: Command.Body?, by member: Member? = nil) throws {
-        guard let body, body.level <= state.level, let member = member ?? pick(members) else {
-            return
-        }
+        guard let body, body.level <= max(state.level, Level.v080),
+            let member = member ?? pick(members)
+        else { return }
         let next = cluster.propose([], by: Int(member.node.low))
         let user = CommandAuthor.User(number: 0, name: oneIn(4) ? "anna" : "root")
         let command = Command(
-            state.rules.readable(body), atSeconds: cluster.time,
+            body, atSeconds: cluster.time,
             term: state.leaderTerm + (oneIn(20) ? 1 : 0), covering: members.map(\.name),
-            author: state.rules.readable(author: CommandAuthor(user: user, request: "request")))
+            author: CommandAuthor(user: user, request: "request"))
         // The proposer still waits for the one before, so the state keeps its outcome.
         let proposal = Proposal(
             node: next.node, incarnation: next.incarnation, sequence: next.sequence,

@@ -1,35 +1,36 @@
-"""A cluster in the middle of an upgrade."""
+"""A cluster in the middle of an upgrade. `upgrade_unfinished` needs the programs of a release
+before 0.8.0, and the other cases those of 0.8.0."""
 
-import problem_services as services
 from problem_lab import SETUP, UNITS, case
 
 
-@case('versions_differ', 'leader_problem', bare=True, slow=True, old=True)
-def the_last_host_is_upgraded(lab):
-    last = lab.hosts[2]
+def upgrade(hosts, lab):
+    for host in hosts:
+        host.install(lab.programs)
+        host.run(f'systemctl restart {UNITS}')
+
+
+def upgrade_the_last_host_late(lab, code, remedy):
     for host in lab.hosts:
         host.install(lab.old)
     lab.start()
     lab.leader.run(SETUP)
-    for host in lab.both:
-        host.install(lab.programs)
-        host.run(f'systemctl restart {UNITS}')
-    versions = lab.see('versions_differ')
-
-    settings = services.PowerDNS.SETTINGS['dns']['powerdns'] | {'api_key': 'none'}
-    lab.reconfigure({'dns': {'powerdns': settings}}, [last])
-    lab.lead(last)
-    problem = lab.see('leader_problem', on=lab.both)
-    assert 'PowerDNS does not answer' in problem.type('pipamctl status', last)
-    lab.reconfigure({'dns': None}, [last])
-    lab.lead(last)
+    upgrade(lab.both, lab)
+    problem = lab.see(code, on=lab.both)
+    problem.says(remedy)
+    upgrade(lab.hosts[2:], lab)
     problem.ends()
-
-    versions.says('upgrade the rest')
-    last.install(lab.programs)
-    last.run(f'systemctl restart {UNITS}')
-    versions.ends()
     lab.await_health()
+
+
+@case('versions_differ', bare=True, slow=True, old=True)
+def the_last_host_of_the_release_before_is_upgraded(lab):
+    upgrade_the_last_host_late(lab, 'versions_differ', 'upgrade the rest')
+
+
+@case('upgrade_unfinished', bare=True, slow=True, old=True)
+def the_last_host_of_an_older_release_is_upgraded(lab):
+    upgrade_the_last_host_late(lab, 'upgrade_unfinished', 'upgrade the package on pve3')
 
 
 @case('host_too_old', hosts=2, bare=True, slow=True, old=True)

@@ -46,7 +46,7 @@ extension SimulatedCluster {
         submit([Command(.reportMember(report), atSeconds: seconds)], .level, on: node)
     }
 
-    /// While the first level is in force, entries may have only what its programs know.
+    /// While the former level is in force, entries may have only what its programs know.
     func checkWording(of entry: CommittedEntry) {
         let (octets, name) =
             switch entry.content {

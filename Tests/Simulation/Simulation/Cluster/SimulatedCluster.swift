@@ -49,8 +49,8 @@ final class SimulatedCluster {
     var events = EventQueue<Event>()
     var now = VirtualTime.zero
     var trace = Trace()
-    /// What programs of the first level understand.
-    let schema = LevelSchema.first
+    /// What programs of the former level understand.
+    let schema = LevelSchema.former
     /// Whether an upgrade has begun: then new hosts have the present version.
     var isUpgrading = false
     /// Random numbers for everything that has no stream of its own.

@@ -15,8 +15,6 @@ struct AddressChoice {
     /// Makes the choice, and records the accepted heard addresses in `validator`, so that later
     /// choices take them into account.
     init(_ facts: AddressFacts, validator: inout HeardAddressValidator) {
-        var facts = facts
-        if !validator.rules.checksIPv6 { facts.ports = facts.ports?.mapValues(\.withoutIPv6Leases) }
         report = facts.report
         report.isChosen = true
         let nics = facts.nics
@@ -30,7 +28,7 @@ struct AddressChoice {
             let choice = NICChoice(nic, of: report, validator: &validator)
             report.guest.interfaces[index] = choice.stored(validator)
             missing.formUnion(choice.familiesInGracePeriod(validator))
-            for link in choice.links(validator) {
+            for link in choice.links {
                 orders.contests += [link.contest(&validator)].compactMap(\.self)
                 orders.checks += link.checks(&validator)
             }

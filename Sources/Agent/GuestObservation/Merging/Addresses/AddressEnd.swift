@@ -50,11 +50,11 @@ extension NICChoice {
                 isLeasedToOther($0, validator) || isReusedAfterLease($0.address.address, validator)
                     || isLeasedToDevice($0.address.address, validator)
             } + ipv6(checkedAs: .leaseRunOut) + refusedLeases
-        case .newLease: links(validator).flatMap { $0.displacedByLease() } + displacedIPv6Leases
-        case .notAnswering: links(validator).flatMap { $0.notAnswering() } + silentIPv6(validator)
-        case .missing: links(validator).flatMap { $0.missing(&validator) } + missingIPv6(validator)
+        case .newLease: links.flatMap { $0.displacedByLease() } + displacedIPv6Leases
+        case .notAnswering: links.flatMap { $0.notAnswering() } + silentIPv6(validator)
+        case .missing: links.flatMap { $0.missing(&validator) } + missingIPv6(validator)
         case .outweighed:
-            links(validator).flatMap { $0.outweighed(&validator) } + superseded(&validator)
+            links.flatMap { $0.outweighed(&validator) } + superseded(&validator)
         }
     }
 

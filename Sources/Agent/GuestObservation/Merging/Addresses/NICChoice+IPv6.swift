@@ -10,11 +10,10 @@ import Inventory
 
 extension NICChoice {
     /// Whether captured traffic is the best available source of the NIC's IPv6 addresses.
-    private func hearsIPv6(_ validator: HeardAddressValidator) -> Bool {
+    private var hearsIPv6: Bool {
         guard usesPort, isAwake else { return false }
         return guest.hasBeenObserved
-            ? validator.rules.endsAddresses
-            : interface.addresses(of: .ipv6).allSatisfy { $0.origin == .heard }
+            || interface.addresses(of: .ipv6).allSatisfy { $0.origin == .heard }
     }
 
     /// The IPv6 addresses that the port reports, newest first. Those from before the guest agent's
@@ -31,7 +30,7 @@ extension NICChoice {
     /// Returns the newest self-assigned address of each kind, if the NIC lacks it. If the NIC has
     /// an address in a preferred prefix, the new one must be in a preferred prefix too.
     func laterIPv6(_ validator: inout HeardAddressValidator) -> [GuestAddress] {
-        guard hearsIPv6(validator) else { return [] }
+        guard hearsIPv6 else { return [] }
         let known = interface.addresses(of: .ipv6).filter { $0.origin != .heard }
         let latest = currentIPv6.filter { entry in
             !entry.isIPv6Lease && !known.contains { $0.address.network.contains(entry.address) }
@@ -49,7 +48,7 @@ extension NICChoice {
 
     /// The latest DHCPv6 lease of each kind of which the NIC has none.
     func leasedIPv6(_ validator: inout HeardAddressValidator) -> [GuestAddress] {
-        guard hearsIPv6(validator) else { return [] }
+        guard hearsIPv6 else { return [] }
         let leased = interface.addresses.filter(isIPv6Lease).map(\.kind)
         let lacking = [AddressKind.global, .uniqueLocal].filter { !leased.contains($0) }
         return lacking.compactMap { kind in
@@ -63,8 +62,7 @@ extension NICChoice {
     /// Returns the removed addresses to restore because the VM answers for them again. It covers
     /// those from DHCPv6 or a guest agent, which an answer would not otherwise bring back.
     func returningIPv6(_ validator: HeardAddressValidator) -> [GuestAddress] {
-        guard rules.rechecksIPv6 else { return [] }
-        return awaitedIPv6(validator).filter { found in
+        awaitedIPv6(validator).filter { found in
             let address = found.address.address
             guard isChecked(found), let heard = facts.port[address],
                 facts.port.checks[address] == nil
@@ -172,7 +170,7 @@ extension NICChoice {
     func isChecked(_ found: GuestAddress) -> Bool {
         guard found.origin == .agent else { return found.origin == .heard }
         let address = found.address.address
-        return rules.rechecksIPv6 && facts.lacksAgent && address.isUsable
+        return facts.lacksAgent && address.isUsable
             && found.device == facts.former?.guestName && !facts.reported.isConfigured(address)
     }
 
@@ -183,7 +181,7 @@ extension NICChoice {
 
     /// Returns the IPv6 checks to request, for current addresses and removed ones that may return.
     func ipv6Checks(_ validator: HeardAddressValidator) -> [AddressCheck] {
-        guard validator.rules.checksIPv6, usesPort, facts.isListenedTo, isOnWire else { return [] }
+        guard usesPort, facts.isListenedTo, isOnWire else { return [] }
         let checked = (interface.addresses(of: .ipv6) + awaitedIPv6(validator)).filter(isChecked)
         let leases = leases(validator)
         return checked.prefix(HeardAddress.limit).compactMap {
@@ -238,7 +236,7 @@ extension NICChoice {
     /// on the first boot after installation. This is the only evidence available to hosts that send
     /// no solicitations.
     func missingIPv6(_ validator: HeardAddressValidator) -> [GuestAddress] {
-        guard !facts.guest.mayAsk || !validator.rules.checksIPv6 else { return [] }
+        guard !facts.guest.mayAsk else { return [] }
         return earlier.filter { found in
             found.kind != .ipv4 && isChecked(found)
                 && facts.hasBootedWithout(found.address.address)
@@ -256,7 +254,7 @@ extension NICChoice {
         }
         return (interface.ended + former).filter { ended in
             let isReplaceable = ended.found.origin != .agent || facts.isSeen
-            return ended.cause.isOfLevelSix
+            return ended.cause.endsIPv6
                 && !interface.addresses.contains {
                     $0.address.address == ended.found.address.address
                         || isReplaceable && $0.kind == ended.found.kind

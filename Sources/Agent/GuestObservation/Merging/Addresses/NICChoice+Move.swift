@@ -11,7 +11,7 @@ extension NICChoice {
 
     /// The value of `GuestInterface.addressesBeforeMove`.
     func addressesBeforeMove(_ validator: HeardAddressValidator) -> [IPAddress] {
-        guard validator.rules.followsMoves, let former = facts.former else { return [] }
+        guard let former = facts.former else { return [] }
         let heardEnds = former.ended.map(\.found).filter { $0.origin == .heard && $0.kind != .ipv4 }
         // Forget removed heard addresses when the VM starts: any that it uses from then on were
         // formed on its current link.

@@ -19,7 +19,7 @@ extension NICChoice {
             $0.cause != .prefixEnded && guest.runState != .running
         }
         let ended =
-            (nic.ended + lostLeases).filter { !$0.cause.isOfLevelSix } + endedIPv6(validator)
+            (nic.ended + lostLeases).filter { !$0.cause.endsIPv6 } + endedIPv6(validator)
         nic.ended = Array(Set(ended).sorted { $0.found < $1.found }.prefix(EndedAddress.limit))
         nic.leases = leases(validator)
         guard facts.isListenedTo else { return nic }
@@ -65,7 +65,7 @@ extension NICChoice {
             }
             leases = leases.filter { $0.address != lease.address } + [lease]
         }
-        let awaited = rules.rechecksIPv6 ? awaitedIPv6(validator).map(\.address.address) : []
+        let awaited = awaitedIPv6(validator).map(\.address.address)
         return leases.filter { interface.has($0.address) || awaited.contains($0.address) }
             .sorted { $0.address < $1.address }
     }

@@ -7,7 +7,6 @@ import Inventory
 struct NICChoice {
     let facts: NICFacts
     let guest: Guest
-    let rules: DerivationRules
     /// Whether the VM's port is the best source, because no guest agent reports its addresses now.
     let usesPort: Bool
     /// The NIC with the addresses chosen so far.
@@ -24,7 +23,6 @@ struct NICChoice {
         interface = facts.reported
         earlier = facts.earlier
         heard = facts.heard
-        rules = validator.rules
         usesPort = facts.hasPort && report.addresses != .observed
         interface.ended = []
         interface.addresses = (marked(interface.addresses, validator) + earlier).map(updated)
@@ -35,7 +33,7 @@ struct NICChoice {
         }
         guard usesPort else { return }
         let ipv6 = laterIPv6(&validator) + leasedIPv6(&validator)
-        for found in links(validator).compactMap({ $0.beginning(&validator) }) + ipv6 {
+        for found in links.compactMap({ $0.beginning(&validator) }) + ipv6 {
             interface.addresses.append(found)
             validator.give(found.address.address, to: interface, of: guest)
         }
@@ -101,14 +99,8 @@ struct NICChoice {
     var isAwake: Bool { guest.runState != .stopped }
 
     /// The links on which IPv4 is heard: the one without a tag, and the guest's own VLANs.
-    func links(_ validator: HeardAddressValidator) -> [HeardLink] {
+    var links: [HeardLink] {
         guard usesPort, facts.isListenedTo, isAwake else { return [] }
-        guard validator.rules.weighsEvidence else {
-            let isKnown =
-                guest.hasBeenObserved
-                || interface.addresses(of: .ipv4).contains { $0.origin != .heard }
-            return isKnown ? [] : [HeardLink(self, tag: nil)]
-        }
         let tags = Set(heard.compactMap(\.tag)).sorted { $0.number < $1.number }
         return ([nil] + tags).map { HeardLink(self, tag: $0) }
     }

@@ -252,6 +252,22 @@ extension Problem {
         )
     }
 
+    /// The problem of a host that pauses changes.
+    ///
+    /// - Parameter older: the other members that had an earlier version when they last reported.
+    /// - Parameter hasLeader: whether the upgraded members are a majority.
+    static func upgradeUnfinished(waitingFor older: [String], hasLeader: Bool) -> Problem {
+        let name = older.count == 1 ? older[0] : "NAME"
+        let gone: Remedy =
+            hasLeader
+            ? "if a host is gone for good, run `pipamctl cluster remove \(name)`"
+            : "if all others are gone for good, run `pipamctl cluster recover`"
+        return Problem(
+            .upgradeUnfinished, .agent,
+            "this host answers DNS queries, but changes are paused until every host is upgraded",
+            remedies: ["upgrade the package on \(older.sample())", gone])
+    }
+
     /// The problem of a member that does not answer the leader.
     ///
     /// - Parameter isDeleted: Proxmox's cluster no longer has the host.

@@ -5,17 +5,6 @@ import TerminalText
 
 /// The problems of guests. `labels` names the first guests of a list.
 extension Problem {
-    /// The notice about guests that get their names only when the last host is upgraded.
-    static func awaitingUpgrade(_ ids: [GuestID]) -> Problem {
-        var problem = Problem(
-            .guestNameWithheld, .guests,
-            "\(ids.count) without a name until every host is upgraded: \(ids.sample())",
-            remedies: [.upgradeHosts] + ids.prefix(1).map { .hide($0.vmid) },
-            items: ids.map(\.description))
-        problem.variant = "upgrade"
-        return problem
-    }
-
     static func tokenMissing(for ids: [GuestID], labels: String) -> Problem {
         Problem(
             .tokenMissing, .guests,

@@ -44,13 +44,6 @@ extension Problem {
             .providerFailing, .provider(name), "provider \(name) \(fault)", message: fault)
     }
 
-    /// A provider's problem without details, which a leader before version 0.3.0 does not report.
-    static func providerNeedsAttention(_ name: String, leader: String) -> Problem {
-        Problem(
-            .leaderProblem, .provider(name), "provider \(name) needs attention",
-            message: "\(name) needs attention", remedies: ["run `pipamctl status` on \(leader)"])
-    }
-
     static func providersDiffer(on host: String, leader: String, keys: [String]) -> Problem {
         let message =
             "\(host) and the leader \(leader) differ in the settings "

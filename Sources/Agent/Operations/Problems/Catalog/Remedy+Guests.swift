@@ -3,9 +3,6 @@ import Problems
 
 /// The remedies that several problems of guests share.
 extension Remedy {
-    static let upgradeHosts = Remedy(
-        "upgrade the other hosts", "`pipamctl cluster members` shows their versions")
-
     static func hide(_ vmid: UInt32) -> Remedy {
         Remedy("if it needs no name, run `pipamctl guest hide \(vmid)`", action: .hide)
     }

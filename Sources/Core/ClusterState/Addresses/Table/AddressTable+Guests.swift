@@ -13,7 +13,7 @@ extension AddressTable {
     /// address together with the VMID or name. `nil` if the request names no such guest, or its key
     /// gets that address anyway.
     package func resident(askedForBy request: ClaimRequest) -> Resident? {
-        guard state.rules.tiesClaimsToGuests, request.key.mac == nil, !state.isGuests(request)
+        guard request.key.mac == nil, !state.isGuests(request)
         else { return nil }
         if let address = request.namedAddress {
             guard state.claim(on: address) == nil else { return nil }

@@ -5,7 +5,8 @@ import Inventory
 extension AddressTable {
     /// The entries of SDN's IPAM that use an address, sorted by zone.
     func sdnEntries(of address: ScopedAddress) -> [SDNEntry] {
-        let unmanaged = state.rules.ignoresOrphanedSDNEntries ? state.sdn.unmanaged[address] : []
+        let unmanaged =
+            state.rules.replay.ignoresOrphanedSDNEntries ? state.sdn.unmanaged[address] : []
         return state.sdn.entries(of: address).filter { !unmanaged.contains($0.key) || hasGuest($0) }
     }
 

@@ -18,7 +18,7 @@ extension AddressTable {
             Sighting(device: $0, guests: guests(thatSent: $0))
         }
         let others = state.devices.at(address)
-        guard state.rules.keepsSightings else {
+        guard state.rules.replay.keepsSightings else {
             return further
                 + others.filter { $0.mac != further.first?.device.mac }
                 .map { Sighting(device: $0, guests: []) }
@@ -67,12 +67,14 @@ extension AddressTable {
         }?.device
     }
 
-    /// The addresses in the lists of guests' ports that count as used. From level 8 on, those of
+    /// The addresses in the lists of guests' ports that count as used. Those of
     /// IPv4 are sightings instead.
     func heardAddresses(of family: AddressFamily) -> AddressIndex<GuestID> {
-        if family == .ipv4, state.rules.keepsSightings { return AddressIndex() }
-        if state.rules.endsAddresses { return state.guestAddresses.heardOrAnswered }
-        return state.rules.weighsEvidence ? state.guestAddresses.heard : AddressIndex()
+        if family == .ipv4, state.rules.replay.keepsSightings { return AddressIndex() }
+        if state.rules.replay.avoidsAnsweredAddresses {
+            return state.guestAddresses.heardOrAnswered
+        }
+        return state.rules.replay.avoidsHeardAddresses ? state.guestAddresses.heard : AddressIndex()
     }
 
     func deviceUses(of address: ScopedAddress) -> [AddressUse] {

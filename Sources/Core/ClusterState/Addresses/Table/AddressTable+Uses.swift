@@ -143,7 +143,7 @@ extension AddressTable {
 
     /// The network and broadcast addresses of a subnet, as far as hosts cannot use them.
     func edges(of pool: ClaimPool) -> [IPAddress] {
-        guard state.rules.skipsNestedNetworkAndBroadcast else { return [] }
+        guard state.rules.replay.tiesClaimsToGuests else { return [] }
         let all = pool.subnet.numbers
         return [all.lowerBound, all.upperBound].filter { !pool.subnet.hostNumbers.contains($0) }
             .map(pool.space.address)

@@ -62,7 +62,7 @@ package struct AddressTable {
     }
 
     /// Whether a guest keeps no address from another guest, since it is a template and never runs.
-    func yields(_ guest: Guest) -> Bool { guest.isTemplate && state.rules.templatesYield }
+    func yields(_ guest: Guest) -> Bool { guest.isTemplate }
 
     /// The living guest that answers at an address: its holder, else the first of those that
     /// contest it.
@@ -99,11 +99,11 @@ package struct AddressTable {
             isConfigured: origins.contains(where: \.isConfigured),
             isPluggedIn: !user.interface.isLinkDown, isWeak: origins == [.heard] || !user.isRival,
             isLeased: user.isLeased, isAssigned: origins.contains(.assigned),
-            hasUplink: state.rules.knowsUplinks ? user.interface.hasUplink : nil)
+            hasUplink: user.interface.hasUplink)
         return AddressClaimant(
             entry.guest.id, evidence: evidence,
             order: entry.addressStamps[state.published(address)]?.order ?? .max,
-            presence: entry.presence(by: state.rules))
+            presence: entry.presence)
     }
 }
 

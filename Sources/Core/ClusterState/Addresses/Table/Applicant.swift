@@ -65,13 +65,13 @@ extension AddressTable {
         }
     }
 
-    /// The verdict for claims at older cluster levels; `nil` where `UseKind.row` applies.
+    /// The verdict for claims under other rules than the latest; `nil` where `UseKind.row` applies.
     func earlierVerdict(on kind: UseKind) -> UseKind.Verdict? {
-        guard state.rules.sharesAddressTable else {
+        guard state.rules.replay.sharesAddressTable else {
             return [.claim, .guest, .destroyedGuest].contains(kind) ? .own : .yes
         }
         if kind == .destroyedGuest, !state.rules.sparesDestroyedGuests { return .yes }
-        return kind == .host && !state.rules.tiesClaimsToGuests ? .own : nil
+        return kind == .host && !state.rules.replay.tiesClaimsToGuests ? .own : nil
     }
 }
 
@@ -175,8 +175,7 @@ extension AddressTable {
         case .reservation(let reservation): return isHosts(reservation.key.mac)
         case .claim(let claim):
             return !state.reservations(of: address).isEmpty
-                || claim.expiresAtSeconds != nil
-                    && (claim.isOffer || !state.rules.sharesAddressTable)
+                || claim.expiresAtSeconds != nil && claim.isOffer
         case .sdnEntry(let entry): return isHosts(entry.mac)
         case .entry(let entry): return isHosts(entry.mac)
         case .record(_, let isProvisioned): return isProvisioned || !macs.isEmpty
@@ -211,7 +210,7 @@ extension AddressTable {
     private func yields(_ id: GuestID, _ address: ScopedAddress, to heard: HeardAddress) -> Bool {
         guard let guest = state.guests[id]?.guest else { return false }
         if yields(guest) { return true }
-        guard heard.evidence == .grant, state.rules.weighsEvidence else { return false }
+        guard heard.evidence == .grant else { return false }
         return guest.runState == .stopped
             || guest.interfaces.flatMap(\.addresses)
                 .allSatisfy { $0.address.address != address.address || $0.isGivenUp }

@@ -40,11 +40,6 @@ export function heldNames(held) {
  * @param {string} done
  */
 async function apply(request, shown, done) {
-  // A leader of version 0.4.0 cannot compare them.
-  if (shown.fingerprint === undefined) {
-    const now = await get('/v1/plan', { provider: request.provider, zone: request.zone });
-    if (JSON.stringify(now) !== JSON.stringify(shown)) throw outdated('the plan');
-  }
   /** @type {import('../types.js').ApplyAnswer} */
   const { zones } = await post('/v1/plan/apply', { ...request, seen: shown.fingerprint });
   const lines = zones.map((zone) => {

@@ -23,10 +23,8 @@ struct Installation {
     private var secrets = SecretStore()
     /// The settings file maps the home's network, as `pipamctl setup` does.
     let isFromSetup: Bool
-    private let level: UInt32
 
-    init(asks: Bool, isFromSetup: Bool, level: UInt32) throws {
-        self.level = level
+    init(asks: Bool, isFromSetup: Bool) throws {
         self.isFromSetup = isFromSetup
         hosts = try ListeningHosts(asks: asks)
         try setUp()
@@ -38,7 +36,7 @@ struct Installation {
     mutating func setUp() throws {
         stop()
         let number = state.index
-        hosts.state = ReplicatedState(knownLevels: 1...level)
+        hosts.state = ReplicatedState()
         secrets = SecretStore()
         secrets.add(try ClusterSecret.make(id: number))
         var settings = ClusterSettings()

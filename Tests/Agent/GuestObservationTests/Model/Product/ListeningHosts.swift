@@ -2,6 +2,7 @@ import ClusterState
 import ConfigurationFiles
 import HostNetwork
 import Inventory
+import Migration
 import Problems
 import ProxmoxGuests
 import Records
@@ -46,7 +47,8 @@ struct ListeningHosts {
         configuration.asksGuests = asks
         configuration.usesNeighbours = hints
         self.configuration = configuration
-        state = ReplicatedState(knownLevels: 1...level)
+        state = ReplicatedState(knownLevels: min(level, Level.v080)...level)
+        if level < Level.v080 { state.replay = ReplayRules(level: level) }
         try apply(.found(SampleCluster().id))
         try apply(.configure(try SampleCluster().settings()))
     }
@@ -247,7 +249,7 @@ struct ListeningHosts {
                 sighting = BridgeSighting(sender, mac: mac, isReply: false, vlan: tag, nic: port)
             case .reply(let sender, _, false):
                 sighting = BridgeSighting(sender, mac: mac, isReply: true, vlan: tag, nic: port)
-            case .otherRequest(let sender, let other) where state.rules.keepsSightings:
+            case .otherRequest(let sender, let other) where state.rules.replay.keepsSightings:
                 sighting = BridgeSighting(sender, mac: other, isReply: false, vlan: tag, nic: port)
             default: continue
             }
@@ -275,7 +277,7 @@ struct ListeningHosts {
                     == true
             else { continue }
             links.prefixes = prefixes[node]?.reported ?? [:]
-            try apply(.reportLinks(state.rules.readable(links)))
+            try apply(.reportLinks(links))
             for vmid in guests.keys.sorted() where guests[vmid]?.node == node {
                 try sendReport(vmid)
             }
@@ -440,6 +442,6 @@ struct ListeningHosts {
             of: vmid, known: known?.reported, isGone: known?.goneAtSeconds != nil, at: now)
         let reports = merges[node]?.reports(
             of: [draft].compactMap(\.self), in: state, at: now.instant)
-        return reports?.first.map(state.rules.readable)
+        return reports?.first
     }
 }

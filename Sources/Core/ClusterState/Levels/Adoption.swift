@@ -1,0 +1,96 @@
+import Inventory
+import Zones
+
+/// How members get one state again. What a node derives from an old log depends on where its
+/// snapshot lies, so one that has replayed such a log asks all to adopt the leader's state.
+package enum Adoption: Hashable, Sendable {
+    /// Refuse changes until the leader's state has come.
+    case request
+    /// Replace the state by the leader's, of which `stageBackup` has stored this many parts.
+    case finish(UInt64, parts: UInt32)
+}
+
+extension Command.Body {
+    /// Whether the command is needed to end a pause.
+    package var passesPause: Bool {
+        switch self {
+        case .reportMember, .raiseLevel, .stageBackup, .adopt: true
+        default: false
+        }
+    }
+}
+
+extension ReplicatedState {
+    /// How far another member's serials may be ahead: by one for each command that it has replayed.
+    private static let serialLead: UInt32 = 100_000
+
+    /// Whether this node takes no changes, since the members' states may differ.
+    package var isPaused: Bool { replay != nil || adoptionIndex != nil }
+
+    /// Whether this node has to ask for the leader's state, and every member can read the request.
+    package var needsAdoption: Bool {
+        replay != nil && adoptionIndex == nil && level >= Command.Body.adopt(.request).level
+    }
+
+    /// The commands that give every member this state, with serials that none has served yet.
+    ///
+    /// - Parameter number: identifies this attempt.
+    package func adoptingCommands(as number: UInt64) -> [Command.Body] {
+        var state = self
+        state.backupStage = nil
+        state.zones.skipSerials(
+            by: members.count > 1 ? Self.serialLead : 0, atSeconds: clockSeconds)
+        let parts = state.stagingCommands(as: number)
+        return parts + [.adopt(.finish(number, parts: UInt32(parts.count)))]
+    }
+
+    mutating func apply(_ step: Adoption) -> CommandResult {
+        guard case .finish(let number, let parts) = step else {
+            adoptionIndex = adoptionIndex ?? index
+            return (.done, [])
+        }
+        do throws(Refusal) {
+            let offered = try takeStage(
+                number, parts: parts, by: SnapshotReader(knownLevels: knownLevels))
+            // A state from before this pause would lack changes.
+            guard adoptionIndex != nil, offered.adoptionIndex == adoptionIndex else {
+                throw .backupLost
+            }
+            return (.done, adopt(offered))
+        } catch {
+            return (.refused(error), [])
+        }
+    }
+
+    /// Replaces everything that may differ between members, which is all but what `keepLog` keeps.
+    private mutating func adopt(_ offered: ReplicatedState) -> [ZoneChange] {
+        let present = self
+        self = offered
+        keepLog(of: present)
+        clockSeconds = present.clockSeconds
+        adoptionIndex = nil
+        // Outcomes from before the pause may differ too.
+        for (node, ledger) in offered.ledgers where ledgers[node]?.incarnation == ledger.incarnation
+        {
+            let kept = ledger.entries.filter { ledgers[node]?.entries[$0.key] != nil }
+            ledgers[node]?.entries.merge(kept) { $1 }
+        }
+        let gone = present.zones.zones.keys.filter { zones.zones[$0] == nil }
+        return gone.sorted().map { .removed(apex: $0) } + zones.replacements
+    }
+
+    /// Takes over another state's position in the log, with its members and their secrets.
+    mutating func keepLog(of present: ReplicatedState) {
+        index = present.index
+        leaderTerm = present.leaderTerm
+        knownLevels = present.knownLevels
+        members = present.members
+        voters = present.voters
+        learners = present.learners
+        pendingJoins = present.pendingJoins
+        replaceable = present.replaceable
+        formerMembers = present.formerMembers
+        ledgers = present.ledgers
+        secrets = present.secrets
+    }
+}
