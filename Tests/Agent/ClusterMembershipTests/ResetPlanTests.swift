@@ -10,9 +10,9 @@ import Testing
     private static let node = NodeID(high: 1, low: 1)
     private static let silent = ResetSurvey.Other(name: "pve2")
 
-    private static func living(needsIt: Bool? = false, shares: Bool = true) -> ResetSurvey.Other {
+    private static func living(needsIt: Bool = false, shares: Bool = true) -> ResetSurvey.Other {
         var report = MembershipReport(name: "pve3")
-        report.standing = needsIt.map { .init(isMember: true, hasLeader: true, needsReceiver: $0) }
+        report.standing = .init(isMember: true, hasLeader: true, needsReceiver: needsIt)
         return ResetSurvey.Other(name: "pve3", sharesDirectory: shares, report: report)
     }
 
@@ -41,15 +41,12 @@ import Testing
     }
 
     @Test func theOthersKeepTheirMajority() {
-        let earlier = Self.living(needsIt: nil)
         for survey in [
             Self.voter(beside: Self.living(needsIt: true)), Self.voter(beside: Self.silent),
-            Self.voter(beside: earlier), Self.voter(beside: earlier, Self.silent),
         ] {
             let text = Self.result(survey)
             #expect(text.contains("cluster leave") && text.contains("cluster recover"))
         }
-        #expect(Self.result(Self.voter(beside: earlier, earlier)) == "joins")
     }
 
     @Test func onlyTheLastMemberBeginsAnew() {

@@ -111,7 +111,7 @@ package struct JoinCandidate: Codable, Hashable, Sendable {
     var author: ControlAuthor?
     /// Whose guests it would report, if it joins by a token.
     var installation: ProxmoxInstallation?
-    /// Its place in Proxmox; `nil` before 0.8.0.
+    /// Its place in Proxmox. It is optional so that a host before 0.8.0 is told why it is refused.
     var place: ProxmoxPlace?
     /// The member that its host was before `pipam reset`.
     var predecessor: NodeID?

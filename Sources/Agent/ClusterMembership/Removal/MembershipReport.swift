@@ -16,7 +16,7 @@ package struct MembershipReport: Codable, Hashable, Sendable {
     var recoveredSeconds: UInt64?
     /// The present members, so that a receiver that is shut out can report to them that it runs.
     var members: [JoinReply.Contact] = []
-    /// How the sender takes part in the cluster; `nil` from a node before 0.8.0.
+    /// How the sender takes part in the cluster; `nil` in a question.
     var standing: Standing?
     /// The sender is `pipam reset`, and not an agent.
     var isProbe: Bool?

@@ -45,8 +45,7 @@ package struct ResetPlan: Equatable, Sendable {
         if let seat = survey.seat, isBesideOthers || outcome == .joins && seat.name != survey.name {
             leftBehind = seat.name
         }
-        let mayWait = predecessor == nil || survey.living.contains { $0.report?.standing == nil }
-        if outcome == .joins, !survey.isRemoved, mayWait { replaced = survey.name }
+        if outcome == .joins, !survey.isRemoved, predecessor == nil { replaced = survey.name }
     }
 
     private static func checkJoining(_ survey: ResetSurvey) throws(OperationError) {

@@ -58,9 +58,7 @@ package struct ResetSurvey: Sendable {
     var isNeeded: Bool {
         guard let seat, canAsk, !others.isEmpty else { return false }
         let told = living.compactMap(\.report?.standing)
-        guard told.isEmpty else { return told.allSatisfy(\.needsReceiver) }
-        let voters = others.count(where: \.isVoter) + 1
-        return seat.isVoter && living.count(where: \.isVoter) <= voters / 2
+        return told.isEmpty ? seat.isVoter : told.allSatisfy(\.needsReceiver)
     }
 }
 
@@ -108,7 +106,7 @@ extension ResetSurvey {
         return [.init(node: node, name: name, addresses: contact.addresses, isVoter: true)]
     }
 
-    /// The agent's list. One before 0.8.0 kept none, so then every enrolled node may vote.
+    /// The list that the agent has stored. Without one, every enrolled node may vote.
     private static func roster(_ files: EnrolmentReset) -> MemberRoster {
         if let roster = MemberRoster.read(in: files.data) { return roster }
         var roster = MemberRoster()

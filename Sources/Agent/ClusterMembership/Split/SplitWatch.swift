@@ -139,7 +139,7 @@ package final class SplitWatch: Sendable {
         if let place = PeerJSON.decode(ProxmoxPlace.self, octets ?? []) {
             return compare(own, with: place, of: member.node)
         }
-        // The member is busy, or before 0.8.0. It is a Proxmox host if it has guests.
+        // The member is busy. It is a Proxmox host if it has guests.
         let isApart = await stateStore.read { state in
             own.hosts?.lacks(member.name) == true
                 && state.guests.values.contains { $0.guest.node == member.name }

@@ -72,7 +72,8 @@ package struct ClusterView: Equatable, Sendable {
     package let bootstrapNode: NodeID
     /// All published nodes, this one included, sorted; nodes that are gone may be among them.
     package let nodes: [PublishedNode]
-    /// The founder's feature level; `nil` before 0.5.0, and on a host that joined by token.
+    /// The founder's feature level; `nil` in a file from before 0.5.0, and on a host that joined by
+    /// token.
     package var firstLevel: UInt32?
     package private(set) var version: Int = Self.version
 }

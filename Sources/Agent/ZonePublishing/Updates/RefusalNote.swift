@@ -22,8 +22,8 @@ struct RefusalNote: Codable, Sendable {
     let sender: String
     let text: String
     let remedy: String
-    /// The same remedy with its commands marked. Hosts before 0.7.0 send none.
-    var steps: [ProblemSentence]?
+    /// The same remedy with its commands marked.
+    let steps: [ProblemSentence]
     var zone: String?
     /// For an update, the digest of the key's rights; for a signature, empty. `nil` without a key.
     let rights: String?
@@ -54,7 +54,7 @@ struct RefusalNote: Codable, Sendable {
         guard let note = notes.first else { return nil }
         let text = notes.map(\.text).joined(separator: "; ")
         let isUpdate = note.topic.cause == nil
-        let steps = note.steps?.map { Phrase($0) } ?? ["\(unstructured: note.remedy)"]
+        let steps = note.steps.map { Phrase($0) }
         var problem = Problem(
             isUpdate ? .updateRefused : .signatureRefused, note.zone.map { .zone($0) } ?? .agent,
             // The note of a signature begins with a host's name.

@@ -357,6 +357,4 @@ import Testing
         try hosts.hint("10.0.0.7/24", of: 100)
         #expect(hosts.answer(100) == [])
     }
-
-    // MARK: Beside older members
 }
