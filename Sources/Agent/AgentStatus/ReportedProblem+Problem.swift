@@ -35,9 +35,8 @@ extension ReportedProblem.Explanation {
         }
         self.init(
             summary: (summary ?? problem.summary).sentence(label: label).description,
-            advice: remedies.first?.steps.map(\.text) ?? [], guest: guest)
+            advice: remedies.first?.steps.map(\.text) ?? [], guest: guest, remedies: remedies)
         details = problem.details.map { ProblemSentence($0.sentence(label: label)) }
-        self.remedies = remedies
     }
 }
 

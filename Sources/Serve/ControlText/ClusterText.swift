@@ -20,13 +20,13 @@ extension ClusterStatusAnswer {
     /// One line for each cluster problem and each pending item, without duplicates.
     private var unsettled: [String] {
         let shown = Set(pending.compactMap(\.code))
-        let rest = Set(clusterCodes ?? []).subtracting(shown)
-        return (problems ?? []).filter { $0.code.map(rest.contains) ?? false }.map(\.line)
+        let rest = Set(clusterCodes).subtracting(shown)
+        return problems.filter { $0.code.map(rest.contains) ?? false }.map(\.line)
             + pending.map { $0.line(now: time) }
     }
 
     private var settledLine: String {
-        guard let problems, !problems.isEmpty else { return "\nEverything is settled.\n" }
+        guard !problems.isEmpty else { return "\nEverything is settled.\n" }
         return "\nEverything is settled among the members, but pipamctl status lists "
             + "\(Wording.count(problems.count, "other problem")).\n"
     }
@@ -40,7 +40,7 @@ extension ClusterStatusAnswer {
     /// Whether a person has to do something.
     package var needsAttention: Bool {
         standing != .member || !quorum.isHeld || digests?.isEqual == false
-            || pending.contains { $0.remedy != nil } || clusterCodes?.isEmpty == false
+            || pending.contains { $0.remedy != nil } || !clusterCodes.isEmpty
     }
 
     private var membershipLine: String {

@@ -35,7 +35,7 @@ extension GuestListAnswer.GuestSummary {
     /// The published addresses, followed by the unpublished ones. Unpublished IPv6 addresses change
     /// often, so they are listed only if no address is published.
     fileprivate var knownAddresses: [String] {
-        addresses + (unpublishedAddresses ?? []).filter { addresses.isEmpty || !$0.contains(":") }
+        addresses + unpublishedAddresses.filter { addresses.isEmpty || !$0.contains(":") }
     }
 
     /// Its published names that are no aliases.

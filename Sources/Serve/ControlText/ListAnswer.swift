@@ -55,7 +55,7 @@ extension GuestListAnswer: ListAnswer {
                 ["\(guest.vmid)"], [guest.type], [guest.node],
                 [guest.state], guest.name.map { [$0] },
                 guest.ownNames, guest.addresses, guest.reason.map { [$0] }, guest.aliases,
-                guest.unpublishedAddresses, guest.macs, guest.vlans?.map(\.description), guest.tags,
+                guest.unpublishedAddresses, guest.macs, guest.vlans.map(\.description), guest.tags,
                 guest.pool.map { [$0] },
             ]
             return lists.map { $0?.joined(separator: " ") ?? "" }

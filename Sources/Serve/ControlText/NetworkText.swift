@@ -26,7 +26,7 @@ extension NetworkSummary {
             table.append(
                 network.place, network.name, network.vlan.map(String.init),
                 Wording.list(network.bridges),
-                network.noNames ?? false ? "no names" : network.namesDomain, "\(network.used)",
+                network.noNames ?? false ? "no names" : network.guestDomain, "\(network.used)",
                 amount(network.available))
         }
         let conflicts = networks.filter { $0.conflicts > 0 }.map { network in
@@ -45,10 +45,10 @@ extension NetworkSummary {
         if let gateway { parts.append("gateway \(gateway)") }
         if noNames ?? false {
             parts.append("no names")
-        } else if let namesDomain {
-            parts.append("domain \(namesDomain)")
+        } else if let guestDomain {
+            parts.append("domain \(guestDomain)")
         }
-        if let searchDomain, searchDomain != namesDomain {
+        if let searchDomain, searchDomain != guestDomain {
             parts.append("search domain \(searchDomain)")
         }
         let given = ranges.map { "\($0.first)-\($0.last)" }
@@ -136,7 +136,7 @@ extension NetworkChangeAnswer {
         let names =
             if network.noNames ?? false {
                 "Its guests are left out on purpose."
-            } else if namedGuests > 0 || network.namesDomain != nil {
+            } else if namedGuests > 0 || network.guestDomain != nil {
                 "\(Wording.count(namedGuests, "guest")) there "
                     + (namedGuests == 1 ? "has a name." : "have a name.")
             } else {

@@ -97,7 +97,6 @@ extension ConflictListAnswer: TabularAnswer {
     /// The table of the providers' conflicts, or else one line.
     package var text: String {
         guard conflicts.isEmpty else { return tableText }
-        guard let addresses else { return "No conflicts at providers.\n" }
         guard let first = addresses.first else { return "No conflicts.\n" }
         let rest = addresses.count > 1 ? " and others are" : " is"
         return "The address \(first.place)\(rest) in conflict, but nothing at providers.\n"

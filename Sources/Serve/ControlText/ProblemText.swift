@@ -17,11 +17,11 @@ extension [ProblemSentence] {
 extension ReportedProblem.Explanation {
     /// The details, and the steps of the best remedy.
     fileprivate var firstSentences: [ProblemSentence] {
-        [details].compactMap(\.self) + (remedies?.first?.steps ?? [])
+        [details].compactMap(\.self) + (remedies.first?.steps ?? [])
     }
 
     /// The steps of the other remedies.
-    var furtherSentences: [ProblemSentence] { (remedies ?? []).dropFirst().flatMap(\.steps) }
+    var furtherSentences: [ProblemSentence] { remedies.dropFirst().flatMap(\.steps) }
 }
 
 extension [ReportedProblem] {

@@ -27,8 +27,8 @@ extension SearchAnswer {
         for guest in guests {
             table.append(
                 "\(guest.vmid)", guest.name, guest.state, guest.node, Wording.list(guest.allNames),
-                Wording.list(guest.addresses + (guest.unpublishedAddresses ?? [])),
-                Wording.list(guest.macs ?? []), Wording.list(guest.tags ?? []))
+                Wording.list(guest.addresses + guest.unpublishedAddresses),
+                Wording.list(guest.macs), Wording.list(guest.tags))
         }
         return table.text
     }

@@ -51,8 +51,7 @@ extension SigningStatus {
     private func advice(on key: SigningKeyItem, now: UInt64) -> String? {
         if state == .leaving || isRemoved == true { return "the parent should not have it" }
         guard key.parentSince == nil else { return nil }
-        // Agents before 0.8.0 give only the task.
-        if key.dsReady ?? (task != nil) { return "ready for the parent" }
+        if key.dsReady == true { return "ready for the parent" }
         let time = key.dsReadyAt.map {
             ": ready \(Wording.future($0, now: now)), at \(Wording.time($0))"
         }

@@ -7,7 +7,7 @@ extension StatusAnswer {
     package var text: String {
         guard TableLayout.current.isTerminal else { return wholeText }
         guard !awaitsSetup else { return setupText }
-        let open = problems.filter { $0.isMuted != true } + (notices ?? [])
+        let open = problems.filter { $0.isMuted != true } + notices
         let head = guests?.line(in: guests?.domain) ?? "pipam \(version) runs on \(host)."
         let written = providers.map { provider in
             let rest =
@@ -16,7 +16,7 @@ extension StatusAnswer {
             return Prose.paragraph(
                 "Provider \(provider.name): \(Wording.words(provider.state))\(rest)")
         }
-        let accepted = (muted ?? []).map { problem in
+        let accepted = muted.map { problem in
             (problem.explanations?.first?.summary ?? problem.message)
                 + (problem.severity == "error" ? " This still fails pipam health." : "")
         }
@@ -104,9 +104,7 @@ extension StatusAnswer {
             return step(checking: unconnected, which: "does not have the names yet")
         }
         // Only repeated failure becomes a notice, which has its own remedy.
-        let isReported = ((notices ?? []) + (muted ?? [])).contains {
-            $0.code == "resolver_failing"
-        }
+        let isReported = (notices + muted).contains { $0.code == "resolver_failing" }
         guard let failingResolver, !isReported else { return "" }
         return step(checking: failingResolver, which: "failed its last check")
     }
@@ -139,9 +137,8 @@ extension StatusAnswer {
 
     /// Counts what is muted, or else tells how to mute.
     private var mutingLines: String {
-        guard let mutes, let muted else { return "" }
         guard mutes > 0 else {
-            return (problems + (notices ?? [])).isEmpty
+            return (problems + notices).isEmpty
                 ? "" : "To mute what you accept, see pipamctl problem list.\n"
         }
         let errors = problems.filter { $0.isMuted == true }.map(\.line)
@@ -228,6 +225,6 @@ extension StatusAnswer.GuestCount {
     }
 }
 
-private func noticeSection(_ notices: [ReportedProblem]?) -> String {
-    section("Notices", (notices ?? []).map(\.line))
+private func noticeSection(_ notices: [ReportedProblem]) -> String {
+    section("Notices", notices.map(\.line))
 }

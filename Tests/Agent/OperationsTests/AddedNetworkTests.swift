@@ -44,7 +44,7 @@ import Testing
     }
 
     private var remedies: [String] {
-        get async throws { try await agent.control.status.status().notices?.map(\.remedy) ?? [] }
+        get async throws { try await agent.control.status.status().notices.map(\.remedy) }
     }
 
     @Test func theNoticeHasTheCommandThatNamesTheGuests() async throws {

@@ -55,10 +55,8 @@ import Testing
         try await agent.apply(.reportGuests(reports))
         try await mute("address_in_use_twice")
         let answer = await agent.control.plans.conflicts()
-        #expect(answer.addresses?.map(\.address) == ["10.0.0.50"] && !answer.needsAttention)
+        #expect(answer.addresses.map(\.address) == ["10.0.0.50"] && !answer.needsAttention)
         #expect(answer.text.contains("10.0.0.50") && !answer.text.contains("No conflicts"))
-        // An earlier version says nothing of addresses.
-        #expect(ConflictListAnswer().text == "No conflicts at providers.\n")
     }
 
     @Test func oneDuplicateDoesNotHideTheNext() async throws {

@@ -37,7 +37,7 @@ import Testing
         let status = try await agent.control.status.status()
         #expect(status.text.hasPrefix("1 of 8 running guests have a name.\n"))
         #expect(!status.needsAttention && !status.text.contains("Nothing needs to be done"))
-        let notices = try #require(status.notices)
+        let notices = status.notices
         #expect(
             notices.map(\.code) == [
                 "guest_no_agent", "guest_agent_not_running", "guest_locked", "guest_no_address",
@@ -121,7 +121,7 @@ import Testing
     ])
     func anUnknownAddressIsOneSentence(silence: AddressSilence, words: String) async throws {
         try await agent.apply(.reportGuests([silent(101, silence)]))
-        let explanations = try await agent.control.status.status().notices?.first?.explanations
+        let explanations = try await agent.control.status.status().notices.first?.explanations
         #expect(explanations?.map(\.summary) == ["g101 (VM 101) has no name: \(words)."])
     }
 

@@ -29,7 +29,7 @@ import Testing
         let explanations = try Data(contentsOf: file).split(separator: UInt8(ascii: "\n")).flatMap {
             try JSONText.decode(ReportedProblem.self, from: Array($0)).explained
         }
-        let steps = explanations.flatMap { $0.remedies ?? [] }.flatMap(\.steps)
+        let steps = explanations.flatMap(\.remedies).flatMap(\.steps)
         let parts = (steps + explanations.compactMap(\.details)).flatMap(\.parts)
         let commands = Set(parts.compactMap(\.command).filter { $0[0] == "pipamctl" })
         #expect(commands.count > 60)

@@ -90,11 +90,11 @@ import Testing
     @Test func whatACommandHasDecidedIsNotProposed() {
         var known = (1...4).map { NetworkSummary(prefix: "10.0.\($0).0/24") }
         known[0].isAdded = true
-        known[0].domain = "lab.example."
+        known[0].guestDomain = "lab.example."
         known[1].isAdded = true
         known[1].noNames = true
         known[2].isAdded = true
-        known[3].domain = "file.example."
+        known[3].guestDomain = "file.example."
         let found = (1...5).compactMap { CIDR("10.0.\($0).0/24") }
             .map { GuestNetwork(network: $0, place: "vmbr0") }
         #expect(

@@ -36,6 +36,7 @@ import control_fixture
                 To do:
                   powerdns example.com.: its first plan waits for approval; \
                 see pipamctl plan show, then run pipamctl plan apply
+                To mute what you accept, see pipamctl problem list.
 
                 """, "\(text)")
     }

@@ -10,6 +10,7 @@ extension FakeService {
         network.bridges = ["vmbr0"]
         network.vlan = 20
         network.domain = "example.com"
+        network.guestDomain = "example.com"
         network.gateway = "10.0.0.1"
         network.nameServers = ["10.0.0.1"]
         network.ranges = [AddressBounds(first: "10.0.0.50", last: "10.0.0.99")]

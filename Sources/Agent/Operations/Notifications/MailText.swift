@@ -77,7 +77,7 @@ struct MailText {
 
     private static func lines(of explanation: ReportedProblem.Explanation) -> [String] {
         let sentences =
-            [explanation.details].compactMap(\.self) + (explanation.remedies?.first?.steps ?? [])
+            [explanation.details].compactMap(\.self) + (explanation.remedies.first?.steps ?? [])
         return ["  \(explanation.summary)"]
             + sentences.flatMap { Prose.lines(of: $0.pieces, width: stepWidth) }.map { "    \($0)" }
     }

@@ -290,7 +290,7 @@ extension StatusAnswer {
         let unknown = problems.filter { Problem($0) == nil }.map {
             Problem(unknown: $0, of: leader)
         }
-        let all = problems.filter { $0.isMuted != true } + (notices ?? []) + (muted ?? [])
+        let all = problems.filter { $0.isMuted != true } + notices + muted
         return all.compactMap { Problem($0) }.filter(\.code.isKnownToLeader) + unknown
     }
 }

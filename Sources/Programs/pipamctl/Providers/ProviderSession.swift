@@ -78,13 +78,7 @@ struct ProviderSession {
 
     /// The providers with their members; the servers are asked only with `probes`.
     func providers(probes: Bool = false) async throws(ControlError) -> ProviderListAnswer {
-        do {
-            return try await client.answer(to: ProviderAPI.list(.init(probes: probes)))
-        } catch {
-            guard case .notFound = error else { throw error }
-            throw .unavailable(
-                "the running agent is of an earlier version", remedy: "run systemctl restart pipam")
-        }
+        try await client.answer(to: ProviderAPI.list(.init(probes: probes)))
     }
 
     /// Makes this host's agent use the files that were written. The others notice shared ones.

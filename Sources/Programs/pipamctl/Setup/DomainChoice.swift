@@ -39,7 +39,7 @@ struct DomainChoice {
         let list = try? await client.answer(to: GuestAPI.list(.init()).reading(stale: true))
         for guest in list?.guests ?? [] {
             guard let name = guest.name else { continue }
-            guests[name] = guest.addresses + (guest.unpublishedAddresses ?? [])
+            guests[name] = guest.addresses + guest.unpublishedAddresses
         }
         guard guests.isEmpty else { return guests }
         for file in host.guestFiles.prefix(DomainUse.guestLimit) {

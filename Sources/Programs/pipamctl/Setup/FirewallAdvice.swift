@@ -12,13 +12,10 @@ enum FirewallAdvice {
     /// The problems and their commands, one in each line; empty if there is none, or no agent runs.
     static func text(from client: ControlClient) async -> String {
         guard let status = try? await client.answer(to: StatusAPI.status()) else { return "" }
-        let problems = (status.problems + (status.notices ?? [])).filter(isAbout)
+        let problems = (status.problems + status.notices).filter(isAbout)
         guard !problems.isEmpty else { return "" }
-        let steps = problems.flatMap { $0.explained.first?.remedies?.first?.steps ?? [] }
-        // An agent that has not restarted since an upgrade marks no commands.
-        let parts = steps.flatMap(\.parts)
-        let marked = parts.filter { $0.command != nil }
-        let commands = (marked.isEmpty ? parts : marked).map(\.text)
+        let steps = problems.flatMap { $0.explained.first?.remedies.first?.steps ?? [] }
+        let commands = steps.flatMap(\.parts).filter { $0.command != nil }.map(\.text)
         return problems.map { "\n\($0.message.printable)." }.joined()
             + "\nSetup writes no rule. To add them, run:\n"
             + commands.map { "  \($0.printable)\n" }.joined()

@@ -53,7 +53,7 @@ struct GuestNetwork: Hashable {
         var counts: [CIDR: Int] = [:]
         for guest in guests where !guest.isGone {
             let mayGuess = guesses && guest.code == "network_unmapped"
-            let addresses = (guest.unpublishedAddresses ?? []).compactMap { IPAddress($0) }
+            let addresses = guest.unpublishedAddresses.compactMap { IPAddress($0) }
                 .filter { address in privateNetworks.contains { $0.contains(address) } }
             let own = addresses.compactMap { address -> CIDR? in
                 guard let (network, summary) = known.first(where: { $0.0.contains(address) }) else {
@@ -98,7 +98,7 @@ struct GuestNetwork: Hashable {
 
 extension NetworkSummary {
     /// Its guests have a domain, or get no names on purpose.
-    fileprivate var isDecided: Bool { namesDomain != nil || noNames == true }
+    fileprivate var isDecided: Bool { guestDomain != nil || noNames == true }
 
     /// Whether `pipamctl network` has set a domain or `--no-names` for it, which overrides the
     /// domain of `setup`.

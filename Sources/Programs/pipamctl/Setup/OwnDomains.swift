@@ -15,12 +15,12 @@ struct OwnDomains {
     /// - Parameter present: those that have a domain in the file already. For any other that is
     ///   chosen, the file will go first.
     init(among known: [NetworkSummary], domain: String, chosen: [CIDR], present: [CIDR]) {
-        for network in known where network.hasOwnNames && network.namesDomain != domain {
+        for network in known where network.hasOwnNames && network.guestDomain != domain {
             guard let prefix = CIDR(network.prefix),
                 !chosen.contains(prefix) || present.contains(prefix)
             else { continue }
             networks.append(network)
-            if let own = network.namesDomain,
+            if let own = network.guestDomain,
                 chosen.contains(where: { $0.contains(prefix) || prefix.contains($0) })
             {
                 overriding.append(own)
@@ -30,14 +30,14 @@ struct OwnDomains {
 
     /// Whether any of these networks still names its guests in `domain` or a subdomain of it.
     func use(_ domain: String) -> Bool {
-        networks.contains { ".\($0.namesDomain ?? "")".hasSuffix(".\(domain)") }
+        networks.contains { ".\($0.guestDomain ?? "")".hasSuffix(".\(domain)") }
     }
 
     var text: String {
         guard !networks.isEmpty else { return "" }
         let lines = networks.map { network in
             let label = network.name.map { "\($0) (\(network.prefix))" } ?? network.prefix
-            return "  \(label): \(network.namesDomain ?? "no names")".printable + "\n"
+            return "  \(label): \(network.guestDomain ?? "no names")".printable + "\n"
         }
         return "\nThese networks keep their own domain:\n" + lines.joined()
             + "To change one, run pipamctl network set NETWORK --domain DOMAIN.\n"

@@ -169,7 +169,7 @@ struct Setup: AsyncParsableCommand {
 
     /// Settings that are written now could neither be put in force, nor be read by older hosts.
     private static func refuse(duringPauseOf cluster: ClusterStatusAnswer) throws(ControlError) {
-        guard let pause = cluster.problems?.first(where: { $0.code == "upgrade_unfinished" })
+        guard let pause = cluster.problems.first(where: { $0.code == "upgrade_unfinished" })
         else { return }
         throw .unavailable(pause.message, remedy: pause.remedy)
     }

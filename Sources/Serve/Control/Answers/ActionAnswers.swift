@@ -101,10 +101,9 @@ package struct ConflictListAnswer: Codable, Hashable, Sendable {
     /// Sorted by provider, zone and name.
     package let conflicts: [Conflict]
     /// The first 500 addresses whose uses exclude each other, sorted, without the keys of claims.
-    /// Missing if the leader runs version 0.7.0 or earlier.
-    package let addresses: [AddressRow]?
+    package let addresses: [AddressRow]
 
-    package init(conflicts: [Conflict] = [], addresses: [AddressRow]? = nil) {
+    package init(conflicts: [Conflict] = [], addresses: [AddressRow] = []) {
         self.conflicts = conflicts
         self.addresses = addresses
     }

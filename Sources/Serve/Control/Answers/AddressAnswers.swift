@@ -80,7 +80,7 @@ package struct AddressAnswer: Codable, Hashable, Sendable {
     package let claim: AddressClaim
     /// What to check before the address is used; missing if nothing.
     package var warning: String?
-    /// What a new guest needs; missing from agents of earlier versions.
+    /// What a new guest needs.
     package var guest: GuestNetworkSettings?
     /// Missing if there is none, or once the claim's own guest has the address.
     package var namesake: Namesake?

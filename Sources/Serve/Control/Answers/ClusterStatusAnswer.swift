@@ -35,12 +35,12 @@ package struct ClusterStatusAnswer: Codable, Hashable, Sendable {
     package let log: Log
     /// This node's last snapshot; missing before the first.
     package let snapshot: Snapshot?
-    /// The errors, as in `GET /v1/status`; missing before 0.3.0.
-    package let problems: [ReportedProblem]?
+    /// The errors, as in `GET /v1/status`.
+    package let problems: [ReportedProblem]
     /// The notices, as in `GET /v1/status`.
-    package let notices: [ReportedProblem]?
+    package let notices: [ReportedProblem]
     /// The codes of the errors that concern the members and their log.
-    package let clusterCodes: [String]?
+    package let clusterCodes: [String]
 
     package init(
         time: UInt64, id: String? = nil, name: String? = nil, node: ClusterNode,
@@ -48,8 +48,8 @@ package struct ClusterStatusAnswer: Codable, Hashable, Sendable {
         role: Role? = nil, leader: ClusterNode? = nil, term: UInt64, commitIndex: UInt64,
         appliedIndex: UInt64, level: UInt32, highestLevel: UInt32, quorum: Quorum,
         pending: [Pending] = [], digests: DigestComparison? = nil, log: Log,
-        snapshot: Snapshot? = nil, problems: [ReportedProblem]? = nil,
-        notices: [ReportedProblem]? = nil, clusterCodes: [String]? = nil
+        snapshot: Snapshot? = nil, problems: [ReportedProblem] = [],
+        notices: [ReportedProblem] = [], clusterCodes: [String] = []
     ) {
         self.time = time
         self.id = id

@@ -39,9 +39,9 @@ package struct EditAnswer: EditResponse, Codable, Hashable {
         package let from: [String]
         /// Its content after.
         package let to: [String]
-        /// The domain name that it concerns. Missing before 0.8.0.
+        /// The domain name that it concerns.
         package let name: String?
-        /// The change as values. Missing before 0.8.0.
+        /// The change as values.
         package let values: HistoryValues?
 
         package init(_ item: HistoryItem) {

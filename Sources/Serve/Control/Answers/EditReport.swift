@@ -12,7 +12,7 @@ package protocol ConditionalRequest: EditRequest {
 
 /// The answer to an `EditRequest`.
 package protocol EditResponse: Sendable {
-    /// What the edit changed; `nil` from an agent before 0.5.0.
+    /// What the edit changed.
     var edit: EditReport? { get set }
 }
 

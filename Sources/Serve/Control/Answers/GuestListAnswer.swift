@@ -39,20 +39,20 @@ extension GuestListAnswer {
         package let reason: String?
         /// The code of the notice about it, if it runs without a name that it should have.
         package let code: String?
-        /// The guest's tags. Older agents omit this, `macs` and `unpublishedAddresses`.
-        package var tags: [String]?
+        /// The guest's tags.
+        package var tags: [String] = []
         /// Its pool.
         package var pool: String?
         /// The URL or port that the page opens; missing if none is set.
         package var link: String?
         /// The MAC addresses of its interfaces.
-        package var macs: [String]?
+        package var macs: [String] = []
         /// Every name that leads to it by CNAME records, also the operator's; missing if none does.
         package var aliases: [String]?
         /// The addresses that it has and that are not published, without link-local ones.
-        package var unpublishedAddresses: [String]?
+        package var unpublishedAddresses: [String] = []
         /// The VLAN tags of its interfaces, sorted.
-        package var vlans: [Int]?
+        package var vlans: [Int] = []
         /// `true` if an operator has hidden the guest; otherwise missing.
         package var isHidden: Bool?
         /// Its name, if it has none because the operator has given that to something else.

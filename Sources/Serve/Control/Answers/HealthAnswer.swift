@@ -4,14 +4,14 @@ package struct HealthAnswer: Codable, Hashable, Sendable {
     package let isHealthy: Bool
     /// The parts of the agent that were checked.
     package let checks: [Check]
-    /// The errors, as in `GET /v1/status`; missing before 0.3.0.
-    package let problems: [ReportedProblem]?
+    /// The errors, as in `GET /v1/status`.
+    package let problems: [ReportedProblem]
     /// The notices, as in `GET /v1/status`.
-    package let notices: [ReportedProblem]?
+    package let notices: [ReportedProblem]
 
     package init(
-        isHealthy: Bool, checks: [Check] = [], problems: [ReportedProblem]? = nil,
-        notices: [ReportedProblem]? = nil
+        isHealthy: Bool, checks: [Check] = [], problems: [ReportedProblem] = [],
+        notices: [ReportedProblem] = []
     ) {
         self.isHealthy = isHealthy
         self.checks = checks

@@ -53,9 +53,10 @@ package struct HistoryItem: Codable, Hashable, Sendable {
     package let address: String?
     /// The number of the guest that it concerns.
     package let guest: UInt32?
-    /// For an edit of a guest, its name in Proxmox at that time. Missing before 0.7.0.
+    /// For an edit of a guest, its name in Proxmox at that time; missing in items that were stored
+    /// before 0.7.0.
     package var guestName: String?
-    /// The change as values. Missing before 0.8.0.
+    /// The change as values; missing in items that were stored before 0.8.0.
     package var values: HistoryValues?
 
     /// An item of this version, with its values.

@@ -164,11 +164,6 @@ package struct NetworkSummary: Codable, Hashable, Sendable {
     }
 }
 
-extension NetworkSummary {
-    /// `guestDomain`, also in the answer of an agent before 0.6.0.
-    package var namesDomain: String? { searchDomain == nil ? domain : guestDomain }
-}
-
 /// Where some values of a network come from.
 package struct NetworkOrigin: Codable, Hashable, Sendable {
     /// The kinds of origins.

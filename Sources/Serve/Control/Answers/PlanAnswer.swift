@@ -5,7 +5,7 @@ package struct PlanAnswer: Codable, Hashable, Sendable {
     /// Settings that wait for approval; missing if there are none, or if the request names another
     /// provider or a zone.
     package let settings: HeldSettings?
-    /// For `seen` of an approval; missing from an agent before 0.5.0.
+    /// For `seen` of an approval.
     package var fingerprint: Fingerprint?
 
     package init(plans: [ZonePlan] = [], settings: HeldSettings? = nil) {

@@ -39,11 +39,6 @@ package struct ProblemSentence: Codable, Hashable, Sendable {
 }
 
 extension ProblemSentence {
-    /// A sentence of an older agent, whose commands are not marked.
-    package init(verbatim text: String) {
-        self.init(parts: [Part(text: text, isUnbroken: true)])
-    }
-
     package var text: String { parts.map(\.text).joined() }
 
     /// The text, divided at each space where a line may end.
@@ -62,17 +57,14 @@ extension ProblemSentence {
 }
 
 extension ReportedProblem {
-    /// The explanations, each with its remedies. What an older agent sent is kept as it came.
+    /// The explanations, or else one from the message and the remedy: not every answer explains.
     package var explained: [Explanation] {
-        let plain = Explanation(summary: "\(about): \(message)", advice: [remedy], guest: nil)
-        return (explanations ?? [plain]).map { given in
-            guard given.remedies == nil else { return given }
-            var explanation = given
-            let best = ProblemRemedy(
-                steps: given.advice.map(ProblemSentence.init(verbatim:)), action: action)
-            let all = ProblemRemedy(steps: [ProblemSentence(verbatim: "All remedies: \(remedy)")])
-            explanation.remedies = explanations == nil ? [best] : [best, all]
-            return explanation
-        }
+        if let explanations { return explanations }
+        let step = ProblemSentence(parts: [.init(text: remedy, isUnbroken: true)])
+        return [
+            Explanation(
+                summary: "\(about): \(message)", advice: [remedy], guest: nil,
+                remedies: [ProblemRemedy(steps: [step], action: action)])
+        ]
     }
 }

@@ -45,7 +45,7 @@ package struct ProviderAccess: Codable, Hashable, Sendable {
         case failing
         /// Its configuration lacks the provider.
         case unconfigured
-        /// It did not answer, or runs version 0.7.0 or earlier.
+        /// It did not answer.
         case unknown
     }
 

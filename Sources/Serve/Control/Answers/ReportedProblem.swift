@@ -1,4 +1,5 @@
-/// A problem as the API shows it. Agents before 0.3.0 give only `about`, `message` and `remedy`.
+/// A problem as the API shows it. In the answer of an action, it may have only `about`, `message`
+/// and `remedy`.
 package struct ReportedProblem: Codable, Hashable, Sendable {
     /// What a problem is about; empty if that is a part of the agent.
     /// - Name: ProblemSubject
@@ -57,13 +58,14 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
         package let guest: String?
         /// What to show below the summary, such as an error in its own words.
         package var details: ProblemSentence?
-        /// Every remedy, the best first. Agents before 0.7.0 send none.
-        package var remedies: [ProblemRemedy]?
+        /// Every remedy, the best first.
+        package let remedies: [ProblemRemedy]
 
-        package init(summary: String, advice: [String], guest: String?) {
+        package init(summary: String, advice: [String], guest: String?, remedies: [ProblemRemedy]) {
             self.summary = summary
             self.advice = advice
             self.guest = guest
+            self.remedies = remedies
         }
     }
 

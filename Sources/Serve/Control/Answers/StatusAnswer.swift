@@ -23,14 +23,14 @@ package struct StatusAnswer: Codable, Hashable, Sendable {
     package let providers: [Provider]
     /// The errors of all parts of the agent, the most urgent first; empty if there are none.
     package let problems: [ReportedProblem]
-    /// What a person should know, and fails no check, unless it is muted; missing before 0.3.0.
-    package let notices: [ReportedProblem]?
-    /// How many running guests have a name; missing before 0.3.0.
+    /// What a person should know, and fails no check, unless it is muted.
+    package let notices: [ReportedProblem]
+    /// How many running guests have a name; missing while they have not been counted.
     package let guests: GuestCount?
     /// The muted problems that stand now. The errors among them are in `problems` too.
-    package let muted: [ReportedProblem]?
+    package let muted: [ReportedProblem]
     /// How many subjects are muted, whether their problems stand or not.
-    package let mutes: Int?
+    package let mutes: Int
     /// The watched resolvers; missing if there are none.
     package var resolvers: [ResolverStatus]?
     /// `true` while connecting a resolver is the next step: none is watched, no DNS provider or
@@ -43,8 +43,8 @@ package struct StatusAnswer: Codable, Hashable, Sendable {
         version: String, host: String, cluster: String? = nil, stateIndex: UInt64, time: UInt64,
         uptimeSeconds: UInt64, isPublishingPaused: Bool, sources: [Source] = [],
         nameServer: NameServer? = nil, providers: [Provider] = [], problems: [ReportedProblem] = [],
-        notices: [ReportedProblem]? = nil, guests: GuestCount? = nil,
-        muted: [ReportedProblem]? = nil, mutes: Int? = nil
+        notices: [ReportedProblem] = [], guests: GuestCount? = nil,
+        muted: [ReportedProblem] = [], mutes: Int = 0
     ) {
         self.version = version
         self.host = host

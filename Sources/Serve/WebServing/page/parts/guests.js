@@ -25,7 +25,7 @@ export function guestState({ status, is_gone: isGone, code }) {
 export const tagLink = (tag) => link(linkTo('guests', { tag }), badge(tag), 'tag');
 
 /** @param {GuestSummary} guest Published ones first. */
-export const addressesOf = (guest) => [...guest.addresses, ...(guest.unpublished_addresses || [])];
+export const addressesOf = (guest) => [...guest.addresses, ...guest.unpublished_addresses];
 
 /**
  * Its names: the one that it has in Proxmox first, then aliases, wildcards and services last.
@@ -89,6 +89,7 @@ export function deviceAsGuest(networks) {
       ...{ vmid: 0, type: 'device', node: '', status: '', is_gone: false, unpublished: 0 },
       ...{ name: name.split('.')[0] || address, names: [name], addresses: [address] },
       ...{ macs: entry?.mac ? [entry.mac] : [], vlans: network ? [network.vlan] : [] },
+      ...{ tags: [], unpublished_addresses: [] },
     };
   };
 }
@@ -100,8 +101,8 @@ export function joinedByName(entries) {
   for (const entry of entries) {
     const key = entry.names[0] || entry.addresses[0];
     const first = devices.get(key) ?? entry;
-    /** @type {<T>(one?: T[], other?: T[]) => T[]} */
-    const both = (one = [], other = []) => [...new Set([...one, ...other])];
+    /** @type {<T>(one: T[], other: T[]) => T[]} */
+    const both = (one, other) => [...new Set([...one, ...other])];
     devices.set(key, {
       ...{ ...entry, ...first, addresses: both(first.addresses, entry.addresses) },
       ...{ macs: both(first.macs, entry.macs), vlans: both(first.vlans, entry.vlans) },
@@ -135,7 +136,7 @@ export function guestTable(guests, session, isSought = () => false, showsHost = 
     const [names, addresses] = [namesOf(guest), addressesOf(guest)].map(soughtFirst);
     const told = sentence(guest.reason || 'none');
     const reason = guest.code === 'network_unmapped' ? 'Its network has no domain' : told;
-    const tags = guest.tags || [];
+    const { tags } = guest;
     const view = guest.vmid ? `#/guests/${guest.vmid}` : linkTo('search', { q: addresses[0] });
     return [
       link(view, guestName(guest), 'strong fit'),
@@ -144,7 +145,7 @@ export function guestTable(guests, session, isSought = () => false, showsHost = 
         ? [copyable(names[0]), further(names, 1)]
         : element('span', { class: guest.code ? 'reason warn' : 'reason', title: reason }, reason),
       addresses.length > 0 && [copyable(addresses[0]), further(addresses, 1)],
-      (guest.vlans || []).join(', '),
+      guest.vlans.join(', '),
       guest.node,
       [...tags.slice(0, 2).map(tagLink), further(tags, 2)],
       guest.vmid > 0 && guestState(guest),

@@ -15,7 +15,7 @@ export function hostState(host, status) {
     subject.host
       ? subject.host === host.name
       : severity === 'error' && host.name === status.host && !Object.keys(subject).length;
-  if ([...status.problems, ...(status.notices || [])].some(isAbout)) {
+  if ([...status.problems, ...status.notices].some(isAbout)) {
     return state('Has a problem', 'warn');
   }
   if (!host.is_member) return state('No agent', 'off');

@@ -32,7 +32,7 @@ const listsNameless = ({ code = '', action }) =>
 const titleOf = ({ title, about }) => title || sentence(about);
 
 /** @param {import('../types.js').StatusAnswer} status */
-export const openProblems = ({ problems, notices = [] }) =>
+export const openProblems = ({ problems, notices }) =>
   [...problems, ...notices].filter((problem) => !problem.is_muted);
 
 /** @type {(request: object, question: string, text: string, done: string) => void} */
@@ -143,16 +143,13 @@ function paragraphs(sentences) {
 }
 
 /**
- * The remedies for each guest of a problem. An older agent's sentences are taken as they came.
+ * The remedies for each guest of a problem. Without explanations, there is only its plain remedy.
  *
  * @param {Problem} problem
  * @returns {Remedy[][]}
  */
 function remediesOf({ explanations, remedy }) {
-  /** @param {string[]} texts */
-  const plain = (texts) => ({ steps: texts.map((text) => ({ parts: [{ text }] })) });
-  if (!explanations) return [[plain([remedy])]];
-  return explanations.map((one) => one.remedies ?? [plain(one.advice), plain([remedy])]);
+  return explanations?.map((one) => one.remedies) ?? [[{ steps: [{ parts: [{ text: remedy }] }] }]];
 }
 
 /**
@@ -300,7 +297,7 @@ export function mutedSection(status, mutes, mayChange) {
     'Muted',
     table(['Problem', 'For', '|end'], rows, keys),
     andMore(status.mutes - rows.length),
-    (status.muted || []).map((problem) => note(summaryOf(problem), 'Muted', false)),
+    status.muted.map((problem) => note(summaryOf(problem), 'Muted', false)),
   );
 }
 

@@ -32,10 +32,10 @@ const statesOf = (guest) => [
 ];
 
 /** @param {Guest} guest */
-const vlansOf = (guest) => (guest.vlans || []).map(String);
+const vlansOf = (guest) => guest.vlans.map(String);
 
 /** @param {Guest} guest */
-const tagsOf = (guest) => guest.tags || [];
+const tagsOf = (guest) => guest.tags;
 
 /**
  * What each column is sorted by, in the order of the table.
@@ -81,7 +81,7 @@ function exportGuests(guests) {
   const head = ['vmid', 'name', 'type', 'host', 'state', 'dns_names', 'addresses', 'macs'];
   const rows = guests.map((guest) => [
     ...[guest.vmid || '', guest.name || '', guest.type, guest.node, statesOf(guest)[0] || ''],
-    ...[namesOf(guest), addressesOf(guest), guest.macs || []].map((all) => all.join(' ')),
+    ...[namesOf(guest), addressesOf(guest), guest.macs].map((all) => all.join(' ')),
     ...[vlansOf(guest).join(' '), tagsOf(guest).join(' '), guest.pool || ''],
   ]);
   saveFile('guests.csv', csvText([[...head, 'vlans', 'tags', 'pool'], ...rows]));
