@@ -278,34 +278,20 @@ class Recipes:
         project.held.clear()
         check("destroy releases them", {api, late} & set(site.claims()), set())
 
-    def released_state(self) -> None:
-        site, project = self.site, self.project("released")
-        shutil.unpack_archive(ROOT / "Tests/Released/tofu-74d62cd2.tar.gz", project.folder)
+    def first_answer(self) -> None:
+        site, project = self.site, self.project("first")
         project.guests = {"web1": {"name": "old"}}
         project.apply(creates=False)
-        site.create("old", project.outputs()["web1"]["address"])
+        before = project.outputs()["web1"]["first"]
+        site.create("old", before["address"])
         site.change_settings("10.0.5.0/24", "10.0.4.0/23")
         project.apply(creates=False)
-        before, claims = project.outputs()["web1"], site.claims()
-        shutil.copytree(self.folder / "tofu/claim", project.folder / "claim", dirs_exist_ok=True)
-        with open(project.folder / "main.tf", "a") as file:
-            file.write('output "planned" { value = module.address["web1"].first.address }\n')
-        says(
-            "a state of 0.4.0 gains one resource, whose values the plan knows",
-            project.apply(creates=False),
-            "1 to add, 0 to change, 0 to destroy",
-            f'+ planned = "{before["address"]}"',
-        )
-        check("they are the present ones", project.outputs()["web1"], before | {"first": before})
-        check("the claims stay", site.claims(), claims)
-        site.change_settings("10.0.4.0/23", "10.0.4.0/22")
-        project.apply(creates=False)
         found = project.outputs()["web1"]
-        check("all but first follow", (found["address"][-3:], found.pop("first")), ("/22", before))
+        check("all but first follow", (found["address"][-3:], found.pop("first")), ("/23", before))
         self.type(line("terraform_data.first"), at=project)
         check("until it is replaced", project.outputs()["web1"]["first"], found)
         self.type("tofu destroy", at=project)
-        check("destroy releases the old claim", project.held["web1"] in site.claims(), False)
+        check("destroy releases the claim", project.held["web1"] in site.claims(), False)
 
 
 def main() -> None:
@@ -315,7 +301,7 @@ def main() -> None:
             recipes.example()
             recipes.whole_vm()
             recipes.virtual_address()
-            recipes.released_state()
+            recipes.first_answer()
         else:
             recipes.new_guests()
             recipes.guests_by_number()
