@@ -44,7 +44,7 @@ FILES = {
 class Example:
     operation: str
     line: str
-    refusal: str = ""  # of its repetition, as in 0.4.0
+    refusal: str = ""  # of its repetition
 
 
 # Each builds on those before it.

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""The control API answers and refuses as release 0.4.0 did; answers may have more keys.
+"""The control API answers and refuses as release 0.8.0 did; answers may have more keys.
 
 Run it in a network namespace of its own. PIPAM_PROGRAMS names the folder of the programs. To add
-an exchange, write its request into the recording, and run --record with the programs of 0.4.0.
+an exchange, write its request into the recording, and run --record with the programs of 0.8.0.
 
 The lines of the recording, with paths below /v1:
 
@@ -29,7 +29,7 @@ from page_lab import HERE, PROGRAMS, ROOT, Lab, Server, container
 from rig.control import Reply
 from rig.waiting import DEADLINE, check, wait
 
-RELEASE = "0.4.0"
+RELEASE = "0.8.0"
 RECORDING = ROOT / f"Tests/Recordings/control-{RELEASE}.txt"
 
 SETTINGS = """\
@@ -54,7 +54,7 @@ MASKED_KEYS = re.compile(
     r"""( [._](index|version|level|serial|time|at|since|until|expires|fence|term)
         | \.(id|secret|token|problems|notices|cluster_codes|lag|size_octets|(age|uptime)_seconds)
         | ^status\.(cluster|host) | ^health\.checks | ^history\.(items|is_cut)
-        | ^events\..*\.(kind|message) | ^restore\.cluster
+        | ^events\..*\.(kind|message) | ^restore\.cluster | ^resolvers/recipes\.recipes
         | ^signing.*\.(dnskey|ds|tag|next_step) | ^signing/.*\.waiting | ^signing/enable.*\.state
         )$""",
     re.VERBOSE,
@@ -68,6 +68,8 @@ MASKED_TEXT = re.compile(
     """,
     re.VERBOSE,
 )
+# These depend on the log's indexes. The recordings of commands have their own rule for them.
+MASKED_NUMBERS = re.compile(r'((?<="undo":)|(?<="fingerprint":))\d+')
 EVENT_KEYS = ("index", "time", "kind", "message")
 # For all questions together, so that a failing run ends soon.
 PATIENCE_SECONDS = 20
@@ -130,7 +132,7 @@ class Client:
         if status >= 400 and "error" in value:
             parts = (self.mask(value.get(key), "") for key in ("code", "error", "remedy"))
             return f"{status} " + " | ".join(map(str, parts)).replace("\n", "\\n")
-        return f"{status} {compact(self.mask(value, path))}"
+        return f"{status} " + MASKED_NUMBERS.sub('"#"', compact(self.mask(value, path)))
 
     def gist(self, path: str, text: str) -> object:
         """What is compared of an answer that is not JSON."""

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Everyday commands give the exit statuses, output and DNS answers that each release gave.
+"""Everyday commands give the exit statuses, output and DNS answers that the last release gave.
 
 Run it in a network namespace of its own. PIPAM_PROGRAMS names the folder of the programs.
 Tests/Recordings/commands/README.md explains the script and its recordings.
@@ -125,27 +125,21 @@ def record() -> None:
             file.write(text)
 
 
-def expectations(title: str, lines: list[str]) -> Iterator[dict[str, dict]]:
-    """For each line, the results that count, keyed by release: the latest, and all successes."""
-    releases = [file.stem for file in sorted(FOLDER.glob("[0-9]*")) if title in sections(file.stem)]
-    assert releases, f"no release has recorded [{title}]"
-    for line, *rows in zip(lines, *(sections(one)[title] for one in releases), strict=True):
-        results = (promised(line, json.loads(row.removeprefix(f"{line} => "))) for row in rows)
-        yield {
-            release: result
-            for release, result in zip(releases, results, strict=True)
-            if result["status"] == 0 or release == releases[-1]
-        }
+def expectations(release: str, title: str, lines: list[str]) -> Iterator[dict]:
+    """The recorded result of each line."""
+    rows = sections(release).get(title)
+    assert rows, f"{release} has not recorded [{title}]"
+    for line, row in zip(lines, rows, strict=True):
+        yield promised(line, json.loads(row.removeprefix(f"{line} => ")))
 
 
-def accepted_differences() -> set[tuple[str, str, str]]:
-    """Each with its release and its line."""
+def accepted_differences() -> set[tuple[str, str]]:
+    """Each with its line."""
     return {
-        (release, command["line"], difference)
-        for correction in tomllib.loads(ACCEPTED.read_text())["correction"]
+        (command["line"], difference)
+        for correction in tomllib.loads(ACCEPTED.read_text()).get("correction", [])
         if correction["wrong"]
         for command in correction["command"]
-        for release in command["releases"]
         for difference in command["differences"]
     }
 
@@ -155,31 +149,28 @@ def check(terminal: Terminal | SetUpHost, line: str, wanted: dict, accepted: set
     end = time.monotonic() + (PATIENCE_SECONDS if QUESTIONS.match(line) else 0)
     while True:
         result = promised(line, terminal.type(line))
-        found = {
-            (release, line, str(difference))
-            for release, recorded in wanted.items()
-            for difference in differences(recorded, result)
-        }
+        found = {(line, str(difference)) for difference in differences(wanted, result)}
         if found <= accepted or time.monotonic() > end:
             return found
         time.sleep(SETTLING_SECONDS)
 
 
 def replay() -> None:
+    (release,) = (file.stem for file in FOLDER.glob("[0-9]*"))
     count, accepted, seen = 0, accepted_differences(), set()
     for title, lines in sections("script").items():
         count += len(lines)
         with terminal_for(title) as terminal:
-            for line, wanted in zip(lines, expectations(title, lines), strict=True):
+            for line, wanted in zip(lines, expectations(release, title, lines), strict=True):
                 found = check(terminal, line, wanted, accepted)
                 seen |= found
-                if texts := [f"{release} {text}" for release, _, text in sorted(found - accepted)]:
+                if texts := [text for _, text in sorted(found - accepted)]:
                     print(f"[{title}] {line}", *texts, sep="\n    ", flush=True)
     if unexpected := seen - accepted:
-        sys.exit(f"{count} commands have {len(unexpected)} differences from the releases")
+        sys.exit(f"{count} commands have {len(unexpected)} differences from {release}")
     if unused := accepted - seen:
         sys.exit(f"these accepted differences did not occur: {unused}")
-    print(f"{count} commands do what they did in each release")
+    print(f"{count} commands do what they did in {release}")
 
 
 def main() -> None:
