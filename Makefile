@@ -195,7 +195,7 @@ soak: servers ## Change a zone a million times under queries and transfers (ARGS
 	.build/servers/bin/python Benchmarks/dns/soak $(ARGS)
 
 .PHONY: simulate
-simulate: dependencies ## Simulate clusters (SEEDS=n from FIRST=n on, NODES=3|5, KIND=elections, or one SEED=n)
+simulate: dependencies ## Simulate clusters (SEEDS=n from FIRST=n on, NODES=3|5, KIND=elections|migration, or one SEED=n)
 	$(RELEASE) --product simulate
 	@Tests/Simulation/simulate/run .build/release/simulate $(if $(NODES),--nodes $(NODES)) \
 	    $(if $(KIND),--kind $(KIND)) \

@@ -439,7 +439,8 @@ let tests: [Target] = [
     .target(
         name: "Simulation",
         dependencies: [
-            "Inventory", "Records", "Zones", "ClusterState", "Consensus", "TestSupport",
+            "Inventory", "Records", "Zones", "ClusterState", "Migration", "Consensus",
+            "TestSupport",
         ],
         path: "Tests/Simulation/Simulation", swiftSettings: strict),
     .executableTarget(

@@ -25,6 +25,9 @@ package struct AddressClaims: Sendable {
     /// How many addresses one claim tries. If all of them turn out to be taken at the IPAM server,
     /// the claim fails, since a person should check the network.
     private static let attempts = 8
+    /// How many runs of free addresses each attempt of a claim carries. An attempt fails only if
+    /// concurrent claims have taken them all.
+    private static let chosenRuns = [16] + Array(repeating: 256, count: 15)
     /// How many interrupted allocations of one key are looked up at a server before a new one.
     private static let maximumOpenLookups = 4
 
@@ -33,7 +36,7 @@ package struct AddressClaims: Sendable {
     package func claim(_ request: ClaimRequest) async throws(ClaimFailure) -> Receipt {
         let entries = try entries()
         guard !entries.isEmpty, request.strategy != .onlyHeld else {
-            return try await submit(.claim(request))
+            return try await propose(request)
         }
         guard let giver = giver(in: request.pool, entries) else {
             return try await choose(request, entries).receipt
@@ -116,7 +119,7 @@ package struct AddressClaims: Sendable {
         let held = try await held(in: request.pool, entries)
         var last = Self.refused(.subnetFull(.pool(request.pool)))
         for part in await parts(of: request, sparing: held) {
-            last = try await submit(.claim(part))
+            last = try await propose(part)
             switch last.outcomes.first {
             case .claimed(let claim): return (last, claim.grantedAtIndex == last.index)
             case .refused(let refusal) where refusal.reason == .excluded:
@@ -155,9 +158,9 @@ package struct AddressClaims: Sendable {
         let (held, isGuests) = await stateStore.read { state in
             (state.claim(of: request.key, in: request.pool), state.isGuests(request))
         }
-        guard let held else { return isGuests ? try await submit(.claim(request)) : nil }
+        guard let held else { return isGuests ? try await propose(request) : nil }
         if case .exactly(let address) = request.strategy, address != held.address {
-            return isGuests ? try await submit(.claim(request)) : nil
+            return isGuests ? try await propose(request) : nil
         }
         let receipt = try await submit(.claim(request.with(strategy: .onlyHeld)))
         return receipt.outcomes.first?.refusal?.reason == .noClaim ? nil : receipt
@@ -283,6 +286,21 @@ package struct AddressClaims: Sendable {
     }
 
     // MARK: Asking the cluster
+
+    /// Submits a claim with the addresses that this node chooses for it. Chooses again if they have
+    /// gone to others meanwhile, or if this node was behind.
+    private func propose(_ request: ClaimRequest) async throws(ClaimFailure) -> Receipt {
+        var refused: Receipt?
+        for limit in Self.chosenRuns {
+            let decided = await stateStore.read { $0.choosing(for: request, limit: limit) }
+            if let refused, decided.chosen?.runs.isEmpty == true { return refused }
+            let receipt = try await submit(.claim(decided))
+            guard decided.chosen != nil, receipt.outcomes.first?.refusal?.reason == .subnetFull
+            else { return receipt }
+            refused = receipt
+        }
+        throw .cluster(.busy)
+    }
 
     /// Withdraws a claim whose address was never sent to its client.
     package func withdraw(_ claim: Claim) async throws(ClaimFailure) {

@@ -4186,6 +4186,16 @@ package nonisolated struct MessageClaimAddress: @unchecked Sendable {
     set {_uniqueStorage()._isPartial = newValue}
   }
 
+  /// What the proposer has chosen by the strategy. From level 9 on.
+  package var chosen: MessageChosenAddresses {
+    get {_storage._chosen ?? MessageChosenAddresses()}
+    set {_uniqueStorage()._chosen = newValue}
+  }
+  /// Returns true if `chosen` has been explicitly set.
+  package var hasChosen: Bool {_storage._chosen != nil}
+  /// Clears the value of `chosen`. Subsequent reads from it will return its default value.
+  package mutating func clearChosen() {_uniqueStorage()._chosen = nil}
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Strategy: Equatable, Sendable {
@@ -4255,6 +4265,22 @@ package nonisolated struct MessageClaimAddress: @unchecked Sendable {
   package init() {}
 
   fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// The addresses for a claim, the best first. It gets the first one that has no claim.
+package nonisolated struct MessageChosenAddresses: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var runs: [MessageAddressRange] = []
+
+  /// No other address was left, so these may have been in use before.
+  package var isLastResort: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
 }
 
 /// Confirms or releases a claim.
@@ -14607,7 +14633,7 @@ nonisolated extension MessageClaimedGuest: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ClaimAddress"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}range\0\u{1}excluded\0\u{3}only_held\0\u{1}sequential\0\u{1}random\0\u{3}interface_identifier\0\u{1}exactly\0\u{1}outside\0\u{3}life_seconds\0\u{3}follows_guest\0\u{1}guest\0\u{3}takes_over\0\u{1}maker\0\u{3}is_partial\0\u{2}Q\u{5}offer\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}range\0\u{1}excluded\0\u{3}only_held\0\u{1}sequential\0\u{1}random\0\u{3}interface_identifier\0\u{1}exactly\0\u{1}outside\0\u{3}life_seconds\0\u{3}follows_guest\0\u{1}guest\0\u{3}takes_over\0\u{1}maker\0\u{3}is_partial\0\u{2}Q\u{5}offer\0\u{2}c\u{8}chosen\0")
 
   fileprivate class _StorageClass {
     var _pool: MessageAddressPool? = nil
@@ -14622,6 +14648,7 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
     var _takesOver: UInt32? = nil
     var _maker: String? = nil
     var _isPartial: Bool = false
+    var _chosen: MessageChosenAddresses? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -14644,6 +14671,7 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
       _takesOver = source._takesOver
       _maker = source._maker
       _isPartial = source._isPartial
+      _chosen = source._chosen
     }
   }
 
@@ -14746,6 +14774,7 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
         case 15: try { try decoder.decodeSingularStringField(value: &_storage._maker) }()
         case 16: try { try decoder.decodeSingularBoolField(value: &_storage._isPartial) }()
         case 353: try { try decoder.decodeSingularBoolField(value: &_storage._offer) }()
+        case 900: try { try decoder.decodeSingularMessageField(value: &_storage._chosen) }()
         default: break
         }
       }
@@ -14818,6 +14847,9 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
       if _storage._offer != false {
         try visitor.visitSingularBoolField(value: _storage._offer, fieldNumber: 353)
       }
+      try { if let v = _storage._chosen {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 900)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -14839,6 +14871,7 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
         if _storage._takesOver != rhs_storage._takesOver {return false}
         if _storage._maker != rhs_storage._maker {return false}
         if _storage._isPartial != rhs_storage._isPartial {return false}
+        if _storage._chosen != rhs_storage._chosen {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -14960,6 +14993,41 @@ nonisolated extension MessageClaimAddress.Outside: SwiftProtobuf.Message, SwiftP
 
   package static func ==(lhs: MessageClaimAddress.Outside, rhs: MessageClaimAddress.Outside) -> Bool {
     if lhs.candidates != rhs.candidates {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageChosenAddresses: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ChosenAddresses"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}runs\0\u{3}is_last_resort\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.runs) }()
+      case 2: try { try decoder.decodeSingularBoolField(value: &self.isLastResort) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.runs.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.runs, fieldNumber: 1)
+    }
+    if self.isLastResort != false {
+      try visitor.visitSingularBoolField(value: self.isLastResort, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageChosenAddresses, rhs: MessageChosenAddresses) -> Bool {
+    if lhs.runs != rhs.runs {return false}
+    if lhs.isLastResort != rhs.isLastResort {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -43,6 +43,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// A classless reverse zone may have any label, such as "0-31", and not only one like "0/27".
     package var namesClasslessZones: Bool { level >= Level.v090 }
 
+    /// The proposer of a claim chooses its address, and `apply` only checks it.
+    package var choosesInProposer: Bool { level >= Level.v090 }
+
     /// An import of entries records its DHCP pools in the same edit.
     package var importsPools: Bool { level >= Level.v090 }
 }

@@ -44,7 +44,6 @@ import Zones
             #expect(member.snapshot() == log.state.snapshot(), "snapshot after entry \(place)")
             // A sole member has served nothing but the state that it offers.
             guard leaders.members.count > 1 else { continue }
-            print("SEVERAL")
             for (apex, zone) in served.zones.zones where !served.zones.isServedSigned(apex) {
                 #expect(member.zones.serials[apex]?.isLater(than: zone.serial) == true)
             }

@@ -84,7 +84,7 @@ package struct SimulationRun {
         return members.allSatisfy { node in
             guard let life = node.life else { return false }
             return life.state.index == status.commit && life.queue.isEmpty
-                && life.submissions.count == 0
+                && life.submissions.count == 0 && !life.state.isPaused
                 && (life.state.cluster == nil || life.state.level >= (life.state.commonLevel ?? 0))
         }
     }

@@ -33,6 +33,12 @@ import Testing
         }
     }
 
+    @Test func upgradesFromOldLevels() async throws {
+        let output = try await SimulateProcess.run(first: 100, count: 140, kind: "migration")
+        #expect(output.status == 0, "\(output.breaches)")
+        #expect(output.coverage[.adoptions] >= 140)
+    }
+
     /// Votes alone prevent two leaders in one term, so they have to survive a crash of the voter.
     @Test func crashesInElections() async throws {
         async let even = SimulateProcess.run(first: 0, count: 50, kind: "elections")

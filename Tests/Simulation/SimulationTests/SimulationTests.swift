@@ -17,6 +17,12 @@ import Testing
         #expect(coverage[.acknowledged] > 20 * 10)
     }
 
+    @Test func upgradesFromEachOldLevel() async throws {
+        let output = try await SimulateProcess.run(first: 0, count: 14, kind: "migration")
+        #expect(output.status == 0, "\(output.breaches)")
+        #expect(output.coverage[.adoptions] >= 14)
+    }
+
     /// A run depends neither on its process nor on the runs before it.
     @Test func aSeedAlwaysGivesTheSameRun() async throws {
         async let all = SimulateProcess.run(first: 1_000, count: 6)

@@ -114,6 +114,8 @@ package struct ClaimRequest: Hashable, Sendable {
     package var maker: String?
     /// Other ranges are still to be tried, so no address is given as a last resort.
     package var hasAlternatives = false
+    /// What the proposer has chosen by the strategy; `nil` if that is left to `apply`.
+    package internal(set) var chosen: ChosenAddresses?
 
     /// The most ranges in `excluded`, and the most addresses in `ClaimStrategy.outside`.
     package static let excludedLimit = 256

@@ -51,10 +51,15 @@ extension ReplicatedState {
             }
             let address = IPv6Address(high: network.high, low: mac.modifiedEUI64)
             return choice(of: [.v6(address)], for: request)
-        case .sequential:
-            return own(for: request) ?? former(for: request) ?? search(request, seed: nil)
-        case .random(let seed):
-            return own(for: request) ?? former(for: request) ?? search(request, seed: seed)
+        case .sequential, .random:
+            let found =
+                if let chosen = request.chosen {
+                    address(among: chosen, for: request)
+                } else {
+                    preferred(for: request) ?? search(request, limit: 1).runs.first?.first
+                }
+            return found.map(Choice.success)
+                ?? .failure(.subnetFull(.pool(request.pool, range: request.range)))
         }
     }
 
@@ -103,17 +108,22 @@ extension ReplicatedState {
         return nil
     }
 
+    /// The address of the key's guest, or else the one that the key had before, if it can have one.
+    func preferred(for request: ClaimRequest) -> IPAddress? {
+        own(for: request) ?? former(for: request)
+    }
+
     /// The address that the key had before, if it can have it again.
-    func former(for request: ClaimRequest) -> Choice? {
+    func former(for request: ClaimRequest) -> IPAddress? {
         guard let address = endedClaim(of: request.key, in: request.pool)?.address else {
             return nil
         }
-        return objection(to: address, for: request) == nil ? .success(address) : nil
+        return objection(to: address, for: request) == nil ? address : nil
     }
 
     /// The lowest address in the pool that the guest with this MAC address has and may claim; `nil`
     /// if there is none.
-    func own(for request: ClaimRequest) -> Choice? {
+    func own(for request: ClaimRequest) -> IPAddress? {
         guard let mac = request.key.mac else { return nil }
         let guests = (guestsByMAC[mac] ?? []).filter {
             !rules.replay.sharesAddressTable || self.guests[$0]?.goneAtSeconds == nil
@@ -123,8 +133,7 @@ extension ReplicatedState {
                 $0.mac == mac && $0.routingDomain == request.pool.routingDomain
             }.flatMap { $0.addresses.map(\.address.address) }
         }
-        let usable = addresses.filter { objection(to: $0, for: request) == nil }
-        return usable.min().map(Choice.success)
+        return addresses.filter { objection(to: $0, for: request) == nil }.min()
     }
 
     /// Numbers that the request never gets: what it excludes, and the addresses of hosts. Without
@@ -149,67 +158,79 @@ extension ReplicatedState {
     /// How many random numbers are tried before the next free one after the last of them is taken.
     private static let draws = 16
 
-    /// The lowest free address, or a random one if there is a seed. When none is left, the one that
-    /// has been unused for longest, of a released claim before an expired one; then a destroyed
-    /// guest's; then a device's.
-    private func search(_ request: ClaimRequest, seed: UInt64?) -> Choice {
-        var found = free(for: request, seed: seed, resort: .first)
-        if found == nil, rules.replay.tiesClaimsToGuests, !request.hasAlternatives {
-            found =
-                longestUnused(for: request)
-                ?? (rules.sparesDestroyedGuests
-                    ? free(for: request, seed: seed, resort: .last) : nil)
-                ?? free(for: request, seed: seed, resort: .devices)
+    /// Free addresses, from the lowest or a random one on. When none is left, those that have been
+    /// unused for longest, of released claims before expired ones; then destroyed guests'; then
+    /// devices'.
+    ///
+    /// - Parameter limit: the most runs of consecutive addresses to find.
+    /// - Parameter only: the one address to consider; `nil` for all.
+    func search(_ request: ClaimRequest, limit: Int, only: IPAddress? = nil) -> ChosenAddresses {
+        let bounds = only.map { $0.number...$0.number } ?? request.pool.subnet.numbers
+        let free = { freeRuns(for: request, within: bounds, resort: $0, limit: limit) }
+        var runs = free(.first)
+        guard runs.isEmpty, rules.replay.tiesClaimsToGuests, !request.hasAlternatives else {
+            return ChosenAddresses(runs: runs)
         }
-        return found.map(Choice.success)
-            ?? .failure(.subnetFull(.pool(request.pool, range: request.range)))
+        runs = longestUnused(for: request, within: bounds, limit: limit).map { AddressRange($0) }
+        if runs.isEmpty, rules.sparesDestroyedGuests { runs = free(.last) }
+        return ChosenAddresses(runs: runs.isEmpty ? free(.devices) : runs, isLastResort: true)
     }
 
-    /// The available address whose last claim ended longest ago, released ones before expired.
-    private func longestUnused(for request: ClaimRequest) -> IPAddress? {
+    /// The available addresses whose last claims ended longest ago, released ones before expired.
+    private func longestUnused(
+        for request: ClaimRequest, within bounds: ClosedRange<UInt128>, limit: Int
+    ) -> [IPAddress] {
         let table = addressTable
         let ranges = ranges(for: request)
         let inner = innerNumbers(of: request.pool, choosingIn: ranges)
         let ended = endedClaims.claims.values.filter { claim in
-            claim.pool.space == request.pool.space
+            claim.pool.space == request.pool.space && bounds.contains(claim.address.number)
                 && ranges.contains { $0.contains(claim.address.number) }
                 && !inner.contains { $0.contains(claim.address.number) }
         }
         let age = { (claim: Claim) in
             (claim.isReleased ? 0 : 1, claim.expiresAtSeconds ?? 0, claim.grantedAtIndex)
         }
-        return ended.sorted { age($0) == age($1) ? $0.address < $1.address : age($0) < age($1) }
-            .first { claim in
-                objection(toPlaceOf: claim.address, for: request) == nil
-                    && table.isOnlyRemembered(claim.scopedAddress, for: request)
-            }?.address
+        let sorted = ended.sorted {
+            age($0) == age($1) ? $0.address < $1.address : age($0) < age($1)
+        }
+        var found: [IPAddress] = []
+        for claim in sorted
+        where found.count < limit && objection(toPlaceOf: claim.address, for: request) == nil
+            && table.isOnlyRemembered(claim.scopedAddress, for: request)
+        {
+            found.append(claim.address)
+        }
+        return found
     }
 
-    /// Finds a free address: the lowest, or a random one if there is a seed.
-    private func free(
-        for request: ClaimRequest, seed: UInt64?, resort: TakenNumbers.Resort
-    ) -> IPAddress? {
-        let hosts = request.pool.subnet.hostNumbers
+    /// Finds runs of free addresses, from the lowest or a random one on.
+    private func freeRuns(
+        for request: ClaimRequest, within bounds: ClosedRange<UInt128>,
+        resort: TakenNumbers.Resort, limit: Int
+    ) -> [AddressRange] {
+        guard bounds.overlaps(request.pool.subnet.hostNumbers) else { return [] }
+        let hosts = request.pool.subnet.hostNumbers.clamped(to: bounds)
         let inner = innerNumbers(of: request.pool, choosingIn: ranges(for: request))
         let taken = TakenNumbers(
             forClaimsIn: request.pool, of: addressTable, resort: resort,
             besides: excluded(for: request) + inner)
-        for wanted in ranges(for: request) where wanted.overlaps(hosts) {
+        var runs: [ClosedRange<UInt128>] = []
+        for wanted in ranges(for: request) where wanted.overlaps(hosts) && runs.count < limit {
             let range = wanted.clamped(to: hosts)
             var start = range.lowerBound
-            if let seed {
+            if case .random(let seed) = request.strategy {
                 var random = SplitMix(seed: seed)
                 for _ in 0..<Self.draws {
                     start = random.number(in: range)
                     if taken.firstFree(in: start...start) != nil { break }
                 }
             }
-            let found =
-                taken.firstFree(in: start...range.upperBound)
-                ?? taken.firstFree(in: range.lowerBound...start)
-            if let found { return request.pool.space.address(found) }
+            runs += taken.freeRuns(in: start...range.upperBound, limit: limit - runs.count)
+            guard start > range.lowerBound else { continue }
+            runs += taken.freeRuns(in: range.lowerBound...start - 1, limit: limit - runs.count)
         }
-        return nil
+        return runs.compactMap(request.pool.space.range)
     }
 
     /// Where to search: in the request's range, else in the network's, else everywhere.

@@ -124,6 +124,10 @@ extension ClaimRequest {
         takesOver = message.hasTakesOver ? message.takesOver : nil
         maker = message.hasMaker ? message.maker : nil
         hasAlternatives = message.isPartial
+        guard message.hasChosen else { return }
+        chosen = ChosenAddresses(
+            runs: try AddressRange.list(message.chosen.runs, "claim_address.chosen"),
+            isLastResort: message.chosen.isLastResort)
     }
 
     var message: MessageClaimAddress {
@@ -138,6 +142,10 @@ extension ClaimRequest {
         if let takesOver { message.takesOver = takesOver }
         if let maker { message.maker = maker }
         message.isPartial = hasAlternatives
+        if let chosen {
+            message.chosen.runs = chosen.runs.map(\.message)
+            message.chosen.isLastResort = chosen.isLastResort
+        }
         message.offer = isOffer
         message.followsGuest = followsGuest
         return message

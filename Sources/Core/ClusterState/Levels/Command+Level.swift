@@ -6,6 +6,7 @@ extension Command.Body {
     package var level: UInt32 {
         switch self {
         case .adopt: Level.v090
+        case .claim(let request) where request.chosen != nil: Level.v090
         case .settleTransfers(let verdicts, _) where !verdicts.lineages.isEmpty: Level.v090
         case .edit(.entries(let edit)) where !edit.networks.isEmpty: Level.v090
         default: Level.v080

@@ -24,6 +24,13 @@ package struct NumberRuns: Sendable {
         return run.upperBound == .max ? nil : run.upperBound + 1
     }
 
+    /// The first run that begins behind a number; `nil` if there is none.
+    package func firstRun(after number: UInt128) -> ClosedRange<UInt128>? {
+        guard let place = place(of: number) else { return blocks.first?.first }
+        return blocks[place.block].dropFirst(place.run + 1).first
+            ?? blocks.dropFirst(place.block + 1).first?.first
+    }
+
     /// The parts of a range that are in the set, in order.
     package func runs(in range: ClosedRange<UInt128>) -> [ClosedRange<UInt128>] {
         let start = place(of: range.lowerBound) ?? (0, 0)

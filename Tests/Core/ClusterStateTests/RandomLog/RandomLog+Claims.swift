@@ -9,7 +9,10 @@ import Zones
 extension RandomLog {
     func command(claims kind: EntryKind.Claims) throws -> Command.Body? {
         switch kind {
-        case .claim: oneIn(4) ? RandomCommands.claim(&random) : .claim(try claimRequest())
+        case .claim:
+            oneIn(4)
+                ? RandomCommands.claim(&random)
+                : .claim(state.choosing(for: try claimRequest(), limit: 3))
         case .confirm: try settlement(.confirm)
         case .release: try settlement(.release)
         case .withdraw: try settlement(.withdraw)

@@ -89,6 +89,8 @@ final class ClusterWatch {
 
     /// A node has applied the entry at its state's index, or restored a snapshot of it.
     func holds(_ state: ReplicatedState, slot: Int) {
+        // What is derived from an old log depends on where the snapshot lies.
+        guard state.replay == nil else { return }
         let digest = state.digest
         let known = stateDigests.updateValue(digest, forKey: state.index)
         if let known, known != digest {
@@ -109,9 +111,9 @@ final class ClusterWatch {
     /// A node has applied everything up to this entry.
     func reached(_ index: UInt64) { lastApplied = max(lastApplied, index) }
 
-    /// Checks that zones of equal serials have equal content.
-    func serves(_ zones: some Sequence<Zone>, slot: Int) {
-        for zone in zones {
+    /// Checks that zones of equal serials have equal content, unless they are from an old log.
+    func serves(_ zones: some Sequence<Zone>, of state: ReplicatedState, slot: Int) {
+        for zone in zones where state.replay == nil {
             let version = ZoneVersion(apex: zone.apex, serial: zone.serial)
             let digest = zone.digest
             if let known = zoneDigests[version], known != digest {

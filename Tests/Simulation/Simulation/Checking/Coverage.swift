@@ -13,7 +13,7 @@ package struct Coverage: Hashable, Sendable {
         case proposals, acknowledged, repeats, unknown, expired, refusedProposals
         case claims, conflicts, expiries, settlements, reads, staleReads
         case reports, droppedReports, settingsChanges, zoneVersions, undecided
-        case upgrades, levelRises, replacedEntries
+        case upgrades, levelRises, adoptions, replacedEntries
     }
 
     private var counts: [Item: Int] = [:]

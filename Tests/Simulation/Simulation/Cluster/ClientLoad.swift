@@ -7,12 +7,15 @@ import TestSupport
 struct ClientLoad {
     /// What a submission is for.
     enum Kind {
-        case found, advance, report, settings, level
+        case found, advance, report, settings, level, adoption
         case claim(ClaimHistory.Ticket, pool: Int, key: Int)
 
         /// Whether submissions must be applied in their order, as reports about guests must.
         var isOrdered: Bool {
-            if case .report = self { true } else { false }
+            switch self {
+            case .report, .adoption: true
+            default: false
+            }
         }
     }
 
@@ -118,6 +121,9 @@ struct ClientLoad {
         case .unknown:
             watch.count(.unknown)
             open[ticket] = nil
+        // A pause has begun meanwhile.
+        case .applied(_, let outcomes) where outcomes.first?.refusal?.reason == .levelUnsupported:
+            cancel(ticket)
         case .applied(_, let outcomes):
             open[ticket] = nil
             guard case .claim(let operation, let pool, let key) = kind else { return }
@@ -173,7 +179,7 @@ struct ClientLoad {
         if !applied.steps.isEmpty, let operation = proposed[key] {
             history.hint(operation, 2 * applied.index)
         }
-        for step in applied.steps {
+        for step in applied.steps where step.outcome.refusal?.reason != .levelUnsupported {
             switch step.command.body {
             case .advance:
                 guard let slot else { continue }
@@ -183,6 +189,7 @@ struct ClientLoad {
             case .raiseLevel where step.outcome == .done:
                 let members = state.members.values.filter { $0.successor == nil }
                 watch.rises(with: members.map(\.replica))
+            case .adopt(.finish) where step.outcome == .done: watch.count(.adoptions)
             default: continue
             }
         }

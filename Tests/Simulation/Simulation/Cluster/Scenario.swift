@@ -17,6 +17,9 @@ package struct Scenario: Sendable {
         /// Elections: timers are short, and a node that has written a new term crashes half the
         /// time once its messages are sent, and restarts before the others are done.
         case elections
+        /// An upgrade from a release before 0.8.0, under all kinds of faults. Each node replays the
+        /// old log from its own snapshot, and then all adopt the leader's state.
+        case migration
     }
 
     package let kind: Kind
@@ -48,8 +51,8 @@ package struct Scenario: Sendable {
 
     /// The levels that the present version knows.
     static let levels = DerivationRules.knownLevels
-    /// The levels that the version before knows.
-    static let formerLevels = levels.lowerBound...levels.upperBound - 1
+    /// The levels that nodes know before they are upgraded.
+    let formerLevels: ClosedRange<UInt32>
 
     /// The run of a seed with so many nodes.
     package init(seed: UInt64, size: Int, kind: Kind = .ordinary) {
@@ -61,7 +64,9 @@ package struct Scenario: Sendable {
         self.size = size
         growsFromOne = random.oneIn(4)
         // The lowest bit says how many nodes there are.
-        isUpgraded = seed / 2 % 2 == 0
+        isUpgraded = seed / 2 % 2 == 0 || kind == .migration
+        let former = kind == .migration ? UInt32(seed / 2 % 7 + 1) : Self.levels.lowerBound
+        formerLevels = former...former
         let all = Fault.allCases
         var faults = all.filter { _ in random.oneIn(3) }
         while faults.count < 3 { faults.append(random.pick(all)) }

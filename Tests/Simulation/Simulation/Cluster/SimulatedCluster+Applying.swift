@@ -1,6 +1,7 @@
 import ClusterState
 import Consensus
 import Inventory
+import Migration
 import Zones
 
 // MARK: - Applying
@@ -39,7 +40,8 @@ extension SimulatedCluster {
             try apply(now, context, at: entry.index, on: node, life)
         case .command(let octets):
             let before = isFirst ? clients.pools(of: life.state) : []
-            let applied = try life.state.apply(proposal: octets, index: entry.index)
+            let proposal = try Proposal(decoding: octets, cluster: life.state.cluster)
+            let applied = try Migration.apply(proposal, at: entry.index, to: &life.state)
             watch.applied(applied, slot: node.slot)
             if isFirst {
                 let slot = nodes.first { $0.node == applied.node }?.slot
@@ -49,7 +51,7 @@ extension SimulatedCluster {
             }
             let changed = Set(applied.changes.map(\.apex))
             let zones = changed.sorted().compactMap { life.state.zones.zones[$0] }
-            watch.serves(zones, slot: node.slot)
+            watch.serves(zones, of: life.state, slot: node.slot)
             perform(life.submissions.applied(applied, nowTicks: life.ticks), on: node)
         }
         life.lastTerm = entry.term
@@ -151,7 +153,7 @@ extension SimulatedCluster {
     func takeSnapshotIfDue(_ node: SimulatedNode, _ life: NodeLife) {
         let isWanted = life.replica.wantsSnapshot && life.state.index > life.snapshotIndex
         let isDue = life.state.index >= life.snapshotIndex + scenario.snapshotEntries
-        guard isWanted || isDue else { return }
+        guard isWanted || isDue, !node.isCurrent || life.state.replay == nil else { return }
         let file = SimulatedDisk.SnapshotFile(
             number: random.next(), chunks: life.state.allSnapshotChunks)
         let descriptor = SnapshotDescriptor(
@@ -189,7 +191,7 @@ extension SimulatedCluster {
             return
         }
         do {
-            life.state = try ReplicatedState(chunks: file.chunks, knownLevels: node.levels)
+            life.state = try node.state(from: file.chunks)
         } catch .levelTooHigh where mayFallBehind(node) {
             upgrade(node.slot)
             return
@@ -206,7 +208,7 @@ extension SimulatedCluster {
             watch.report("snapshot at \(descriptor.index) holds the state at \(life.state.index)")
         }
         watch.holds(life.state, slot: node.slot)
-        watch.serves(life.state.zones.zones.values, slot: node.slot)
+        watch.serves(life.state.zones.zones.values, of: life.state, slot: node.slot)
         watch.checkClaims(life.state, slot: node.slot)
     }
 

@@ -17,7 +17,7 @@ extension SimulatedCluster {
         guard !isQuiet else { return }
         let pause = clients.random.number(20...2 * scenario.clientMilliseconds)
         schedule(.client(number), inMilliseconds: pause)
-        let running = nodes.filter { $0.life != nil && $0.busyUntil <= now }
+        let running = nodes.filter { $0.life != nil && $0.busyUntil <= now && !$0.isPaused }
         guard !running.isEmpty else { return }
         let node = clients.random.pick(running)
         guard let life = node.life else { return }

@@ -6,7 +6,7 @@ import Inventory
 extension SimulatedCluster {
     /// The levels that the program of a new host knows.
     var newcomerLevels: ClosedRange<UInt32> {
-        scenario.isUpgraded && !isUpgrading ? Scenario.formerLevels : Scenario.levels
+        scenario.isUpgraded && !isUpgrading ? scenario.formerLevels : Scenario.levels
     }
 
     /// Upgrades a node in the middle third of the faults, so that enough happens before and after.

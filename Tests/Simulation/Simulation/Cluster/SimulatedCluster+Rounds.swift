@@ -16,6 +16,7 @@ extension SimulatedCluster {
             clients.drop(read.ticket)
         }
         reportLevel(node)
+        endPause(node)
         lead(node)
         if life.replica.wantsSnapshot { takeSnapshotIfDue(node, life) }
         withReplica(of: node) { replica throws(ConsensusError) in try replica.tick() }
@@ -27,7 +28,7 @@ extension SimulatedCluster {
         else { return }
         let seconds = node.clock.seconds(at: now)
         let isDue = life.state.nextAdvanceSeconds <= seconds || life.ticks % 20 == 0
-        if isDue, !isQuiet {
+        if isDue, !isQuiet, !node.isPaused {
             clients.noteAdvance(from: node.slot, atSeconds: seconds)
             submit(
                 [Command(.advance, atSeconds: seconds, term: life.status.term)], .advance,
@@ -48,7 +49,7 @@ extension SimulatedCluster {
     func receive(_ delivery: Delivery, _ node: SimulatedNode) {
         guard let life = node.life else { return }
         let sender = nodes[delivery.from].replica
-        guard !life.revoked.contains(sender) else {
+        guard !life.revoked.contains(sender), mayTalk(node, with: delivery.from) else {
             watch.count(.refusedMessages)
             return
         }
@@ -71,7 +72,7 @@ extension SimulatedCluster {
     func receive(_ transfer: Transfer, _ node: SimulatedNode) {
         guard let life = node.life else { return }
         let sender = nodes[transfer.from].replica
-        guard !life.revoked.contains(sender) else {
+        guard !life.revoked.contains(sender), mayTalk(node, with: transfer.from) else {
             reportSnapshot(transfer, isDelivered: false)
             return
         }

@@ -156,7 +156,7 @@ final class SimulatedCluster {
         settings.retryTicks = 8
         settings.deadlineTicks = 60
         let life = try NodeLife(
-            replica: replica, state: ReplicatedState(knownLevels: node.levels),
+            replica: replica, state: node.emptyState,
             submissions: Submissions(
                 node: node.node, incarnation: node.disk.incarnation, settings: settings))
         if let descriptor = replica.restored.snapshot { install(descriptor, on: node, life) }

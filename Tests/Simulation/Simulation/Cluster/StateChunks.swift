@@ -8,11 +8,4 @@ extension ReplicatedState {
         while let chunk = writer.next() { chunks.append(chunk) }
         return chunks
     }
-
-    /// Reads a snapshot's file, as a program does that knows these levels.
-    init(chunks: [[UInt8]], knownLevels: ClosedRange<UInt32>) throws(ClusterStateError) {
-        var reader = SnapshotReader(knownLevels: knownLevels)
-        for chunk in chunks { try reader.append(chunk) }
-        self = try reader.finish()
-    }
 }

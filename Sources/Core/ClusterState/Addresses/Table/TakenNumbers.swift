@@ -116,6 +116,22 @@ struct TakenNumbers {
         (indexes.flatMap { $0.runs(in: bounds) } + ranges).joined(within: bounds)
     }
 
+    /// The first runs of a range that are not taken, at most `limit`.
+    func freeRuns(in range: ClosedRange<UInt128>, limit: Int) -> [ClosedRange<UInt128>] {
+        var runs: [ClosedRange<UInt128>] = []
+        var rest = range
+        while runs.count < limit, let first = firstFree(in: rest) {
+            let next = ranges.dropFirst(ranges.partitionPoint { $0.lowerBound < first }).first
+            let taken = indexes.map { $0.firstRun(after: first) } + [next]
+            let last = taken.compactMap { $0.map { $0.lowerBound - 1 } }.reduce(
+                rest.upperBound, min)
+            runs.append(first...last)
+            guard last < rest.upperBound else { break }
+            rest = last + 1...rest.upperBound
+        }
+        return runs
+    }
+
     /// The first number of a range that is not taken.
     func firstFree(in range: ClosedRange<UInt128>) -> UInt128? {
         var candidate = range.lowerBound
