@@ -33,13 +33,28 @@ def normal(node: dict, document: dict) -> dict:
     return node
 
 
+def requested(node: object, document: dict, is_request: bool = False) -> Iterator[str]:
+    """The names of the schemas that bodies of requests have."""
+    if isinstance(node, dict):
+        if is_request and "$ref" in node:
+            yield node["$ref"].rpartition("/")[2]
+        for key, value in (resolved(node, document) if is_request else node).items():
+            yield from requested(value, document, is_request or key == "requestBody")
+    elif isinstance(node, list):
+        for value in node:
+            yield from requested(value, document, is_request)
+
+
 def losses(released: dict, present: dict) -> list[str]:
+    answers = present["components"]["schemas"].keys() - set(requested(present["paths"], present))
+    promises = {f"schema {name} required" for name in answers}
+
     def compare(old: object, new: object, place: str) -> Iterator[str]:
         if not (isinstance(old, dict) and isinstance(new, dict)):
             if (old, new) == WIDER:
                 return
-            # An enum may grow.
-            if not (set(old) <= set(new or []) if place.endswith(" enum") else old == new):
+            may_grow = place.endswith(" enum") or place in promises
+            if not (set(old) <= set(new or []) if may_grow else old == new):
                 yield f"{place}: was {old}, is {new}"
             return
         are_names = place.endswith(" properties")

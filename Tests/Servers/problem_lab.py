@@ -43,7 +43,7 @@ def case(*codes, hosts=3, slow=False, bare=False, old=False):
 
     The cases of a file that ask for as many `hosts` share a cluster, which each leaves healthy.
     With several numbers, the case runs for each. `slow` is for `make test-long`. A `bare` case gets
-    hosts of its own, on which nothing is started yet. `old` needs the programs of an earlier release.
+    hosts of its own, on which nothing is started yet. `old` needs an earlier release's programs.
     """
     def declare(function):
         counts = hosts if isinstance(hosts, tuple) else (hosts,)

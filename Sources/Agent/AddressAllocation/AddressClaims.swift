@@ -292,7 +292,7 @@ package struct AddressClaims: Sendable {
     private func propose(_ request: ClaimRequest) async throws(ClaimFailure) -> Receipt {
         var refused: Receipt?
         for limit in Self.chosenRuns {
-            let decided = await stateStore.read { $0.choosing(for: request, limit: limit) }
+            let decided = await stateStore.read { request.decided(in: $0, limit: limit) }
             if let refused, decided.chosen?.runs.isEmpty == true { return refused }
             let receipt = try await submit(.claim(decided))
             guard decided.chosen != nil, receipt.outcomes.first?.refusal?.reason == .subnetFull

@@ -94,10 +94,10 @@ package actor AllocationService: Service {
         stateStore.failures.set(problems, of: work, atSeconds: clock()) ? problems : []
     }
 
-    /// Whether publishing is not paused, and the servers know the state's marks as ours.
+    /// Whether nothing is paused, and the servers know the state's marks as ours.
     private nonisolated func isWritable(_ state: borrowing ReplicatedState) -> Bool {
         let marks = state.markingCluster
-        return !state.isPublishingPaused && servers.use(marksOf: marks)
+        return !state.isPublishingPaused && !state.isPaused && servers.use(marksOf: marks)
     }
 
     /// Whether that is so, and a majority confirms this node as leader.

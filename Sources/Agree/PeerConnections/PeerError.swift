@@ -83,3 +83,9 @@ package struct PeerCounters: Hashable, Sendable {
     /// Connections to peers that were opened.
     package var openedLinks = 0
 }
+
+extension PeerError {
+    /// Why an agent of an old release is refused, with the remedy.
+    package static let oldVersionReason =
+        "a version before 0.8.0 cannot work with 0.9.0 or later; upgrade the older host"
+}

@@ -32,6 +32,8 @@ package struct ReplayRules: Hashable, Sendable {
     /// A restore keeps a claim whose network spans several in which the backup has the same key,
     /// and a confirmed claim of the backup whose address is on offer to its key in another pool.
     package var restoresOverlappingClaims = true
+    /// After a restore, the backup's guests keep their addresses while Proxmox lacks them.
+    package var awaitsRestoredGuests = true
 
     // MARK: Records, entries and settings
 
@@ -49,6 +51,13 @@ package struct ReplayRules: Hashable, Sendable {
     /// claims last. Editing an entry's record cannot move the entry to another device's address or
     /// a broadcast address. A new name in its PTR record is added, and does not rename the entry.
     package var guardsEntryMoves = true
+    /// The first settings remove the hosts' names from the default zone without approval.
+    package var letsFirstZoneGo = true
+    /// Settings wait if they would remove a name that was derived from a guest's dotted name, but
+    /// not for Foreman's records, which stay.
+    package var guardsDerivedNames = true
+    /// Settings do not wait for names that the brake holds for another cause.
+    package var chargesOwnRemovals = true
     /// An edit of a network keeps a pending change of the same network pending.
     package var rebasesNetworkChanges = true
     /// Undoing a zone's change also restores entries, PTR records, overrides of guests' names and

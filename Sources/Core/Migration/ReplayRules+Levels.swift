@@ -5,10 +5,14 @@ extension ReplayRules {
     package init(level: UInt32) {
         self.init()
         separatesZones = level >= 2
+        letsFirstZoneGo = level >= 2
+        guardsDerivedNames = level >= 3
         sharesAddressTable = level >= 3
         yieldsSightings = level >= 3
         tiesClaimsToGuests = level >= 4
         avoidsHeardAddresses = level >= 4
+        awaitsRestoredGuests = level >= 4
+        chargesOwnRemovals = level >= 5
         avoidsAnsweredAddresses = level >= 5
         remembersReleases = level >= 5
         ignoresOrphanedSDNEntries = level >= 5

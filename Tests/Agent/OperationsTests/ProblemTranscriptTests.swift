@@ -28,6 +28,8 @@ import Testing
             #expect(
                 Set(words).isDisjoint(with: ["VMID", "NAME", "UNIT", "DATA_DIR", "TAG"]),
                 "\(problem)")
+            // That one passes on another host's finished sentence.
+            guard problem.code != .leaderProblem else { continue }
             #expect(problem.summary.parts.allSatisfy { $0.canWrap }, "\(problem)")
         }
     }

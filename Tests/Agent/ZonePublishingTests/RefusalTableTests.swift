@@ -10,7 +10,7 @@ import Testing
     private mutating func refuse(_ key: String, from sender: String, at now: Int64 = 0) {
         let note = RefusalNote(
             topic: .init(key: key == "kea" ? key : nil, cause: "any"), key: key, sender: sender,
-            text: "\(key)@\(sender)", remedy: "none", rights: nil)
+            text: "\(key)@\(sender)", remedy: "none", steps: [], rights: nil)
         _ = table.add(note, floor: 0, at: now)
     }
 

@@ -15,7 +15,7 @@ import Testing
 
     private func chosen(_ key: String, _ strategy: ClaimStrategy = .sequential) -> ClaimRequest {
         let request = ClaimRequest(pool: pool, key: .token(key), strategy: strategy)
-        return cluster.state.choosing(for: request, limit: 64)
+        return request.decided(in: cluster.state, limit: 64)
     }
 
     /// The last number of the address that the request gets; `nil` if it is refused.

@@ -21,7 +21,7 @@ import Testing
             for command in commands.list(count: 250) {
                 do {
                     // No log of level 1 has these, so only time passes.
-                    if level == 1, command.body.isAboutReservations {
+                    if level == 1, case .reserveAddress = command.body {
                         sum += Array("levelUnsupported".utf8)
                         _ = try state.apply(
                             Command(.pausePublishing(false), atSeconds: command.timeSeconds))
@@ -41,15 +41,6 @@ import Testing
         }
         #expect(granted > 5)
         #expect("\(Digest128(hashing: sum))" == digest)
-    }
-}
-
-extension Command.Body {
-    fileprivate var isAboutReservations: Bool {
-        switch self {
-        case .reserveAddress, .freeAddress: true
-        default: false
-        }
     }
 }
 

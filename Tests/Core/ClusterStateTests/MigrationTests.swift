@@ -89,6 +89,36 @@ import Zones
         #expect(cluster.state.zones.set(try StateUnderTest.key("web101.example.com")) != nil)
     }
 
+    /// From level 4 on, the backup's guest is awaited, and keeps its address.
+    @Test(arguments: [(UInt32(3), true), (4, false)])
+    func aClaimGetsTheAddressOfAGuestThatNoRestoreBroughtBack(level: UInt32, isGiven: Bool) throws {
+        var lost = try ClusterUnderTest(level: level)
+        let report = try ClusterUnderTest.report(101, on: "pve1", "10.0.0.1")
+        try lost.apply(.reportGuests([report]), by: 1)
+        var cluster = try ClusterUnderTest(level: level)
+        for body in lost.state.restoringCommands(as: 1) { try cluster.apply(body, by: 1) }
+        try cluster.apply(.reportGone([report.guest.id]), by: 1)
+        for _ in 0..<4 { try cluster.advance(by: 240) }
+        let request = ClaimRequest(
+            pool: ClaimPool(try #require(CIDR("10.0.0.0/24"))), key: .token("new"),
+            strategy: .exactly(try #require(IPAddress("10.0.0.1"))))
+        #expect(try (cluster.apply(.claim(request), by: 1).refusal == nil) == isGiven)
+    }
+
+    /// Before level 3, a guest with such a name had none, so no name was lost.
+    @Test(arguments: [(UInt32(2), false), (3, true)])
+    func settingsWaitOnlyForNamesThatThereWere(level: UInt32, waits: Bool) throws {
+        var cluster = try ClusterUnderTest(level: level)
+        var report = try ClusterUnderTest.report(101, on: "pve1", "10.0.0.1")
+        report.guest.name = "web.example.net"
+        try cluster.apply(.reportGuests([report]), by: 1)
+        var settings = cluster.settings
+        let lab = try StateUnderTest.name("lab.example.com")
+        settings.naming.mappings = [.init(domain: lab, networks: settings.reverseNetworks)]
+        try cluster.apply(.configure(settings), by: 1)
+        #expect((cluster.state.pendingSettings != nil) == waits)
+    }
+
     @Test func onlyTheMigrationReadsAnOldSnapshot() throws {
         let snapshot = try ClusterUnderTest(level: 7).state.snapshot()
         #expect(throws: ClusterStateError.self) { try ReplicatedState(snapshot: snapshot) }

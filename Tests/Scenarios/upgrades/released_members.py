@@ -98,7 +98,8 @@ def pause_until_the_last_is_removed() -> None:
             for one in (first, second):
                 check("a member has every confirmed claim", one.claims(), expected["claims"])
                 check("and no pause", one.has("upgrade_unfinished"), False)
-                check("and a later serial", one.dns.serial("old.example") > expected["serial"], True)
+                serial = one.dns.serial("old.example")
+                check("and a later serial", serial > expected["serial"], True)
 
 
 def recover_during_the_pause() -> None:

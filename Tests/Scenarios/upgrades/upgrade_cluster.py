@@ -180,6 +180,8 @@ def run(lab, is_last_lost):
             fail('the level rose before {0} hosts could follow'.format(len(NAMES)), lab)
     if is_last_lost:
         lab.remove(NAMES[-1])
+        its_records = r'^.*\sNS\s+{0}\..*\n'.format(NAMES[-1])
+        before = {zone: re.sub(its_records, '', text, flags=re.M) for zone, text in before.items()}
     else:
         replace(lab, NAMES[-1], NEW, is_killed=OLDER in lab.programs)
     lab.until('a higher level', lambda: min(levels(lab)) > PREVIOUS_LEVEL)

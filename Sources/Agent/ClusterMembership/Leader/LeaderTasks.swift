@@ -17,6 +17,8 @@ struct LeaderTasks: Sendable {
     /// How long most voters' clocks must stay behind the replicated time before it is set back.
     /// There is no such wait if the replicated time got ahead by a jump.
     private static let clockTimeout = Duration.seconds(3_600)
+    /// How long to wait after the members have refused this node's state.
+    private static let offerPause = Duration.seconds(60)
     /// The beginning of 2026. A clock that says less has lost its time.
     private static let earliestSeconds: UInt64 = 1_767_225_600
 
@@ -35,6 +37,7 @@ struct LeaderTasks: Sendable {
         var silences = Silences()
         var term: UInt64 = 0
         var aheadSince: ContinuousClock.Instant?
+        var succession = ReplaySuccession()
         let timer = await TaskTimer(stateStore)
         var isIdle = false
         while !Task.isCancelled {
@@ -51,8 +54,9 @@ struct LeaderTasks: Sendable {
             }
             do {
                 let isSettled = try await keepMembers(&silences)
+                guard try await !handsOver(&succession) else { continue }
                 try await raiseLevel(under: term)
-                try await stateStore.offerState(underTerm: term)
+                try await offerState(under: term)
                 guard await !stateStore.read(\.isPaused) else { continue }
                 try await turnClockBack(&aheadSince, under: term)
                 try await proposeTime(under: term)
@@ -107,6 +111,35 @@ struct LeaderTasks: Sendable {
         try await stateStore.propose(
             [.raiseLevel(common)], atSeconds: WallClock.nowSeconds(), underTerm: term)
         logger.notice("all members can follow", metadata: ["level": "\(common)"])
+    }
+
+    // MARK: After the replay of an old log
+
+    /// Hands the lead to a member that may have needed no replay. Returns whether it has.
+    private func handsOver(_ succession: inout ReplaySuccession) async throws(ConsensusError)
+        -> Bool
+    {
+        let members = await stateStore.read { ReplaySuccession.members(of: $0) }
+        guard !members.isEmpty else { return false }
+        let status = try await replica.status()
+        let heir = succession.heir(of: status.id.number, among: members) {
+            takesPart($0, status) && isCaughtUp($0, status)
+        }
+        guard let heir, let id = ReplicaID(heir.replica) else { return false }
+        logger.notice("this member pauses changes; handing over", metadata: ["to": "\(heir.name)"])
+        replica.transferLeadership(to: id)
+        return true
+    }
+
+    /// Sends the state to the members, if one has asked for it.
+    private func offerState(under term: UInt64) async throws(StateStoreError) {
+        do {
+            try await stateStore.offerState(underTerm: term)
+        } catch {
+            // Each attempt puts the whole state into a log that nobody can shorten yet.
+            if case .refused = error { await Task.pause(for: Self.offerPause) }
+            throw error
+        }
     }
 
     // MARK: Members

@@ -134,8 +134,13 @@ extension ClusterRuntime {
             defer { obstacle = "\(error)" }
             return obstacle != "\(error)"
         }
-        if isChanged { logger.error("joining the cluster: \(error); \(obstacleRemedy)") }
+        // The connection has logged the other case, with its remedy.
+        guard isChanged, !isTooNew else { return }
+        logger.error("joining the cluster: \(error); \(obstacleRemedy)")
     }
+
+    /// Whether the last member that this node has asked is of a release that it cannot work with.
+    package var isTooNew: Bool { obstacle?.hasSuffix(PeerError.oldVersionReason) == true }
 
     /// What to do when members refuse this node's certificate.
     private var obstacleRemedy: String { CertificateIssuer(configuration).refusalRemedies.line }
@@ -201,8 +206,11 @@ extension ClusterRuntime {
         let sealingKey = sealingKey?.publicKey ?? []
         // Voters also report their time: the leader cannot advance the state's time alone.
         let now = WallClock.nowSeconds()
-        let isUninstalled = isBeingUninstalled
-        let isRenamed = await stateStore.read { $0.member(named: member.name) == nil }
+        let (isOldLog, isUnlisted) = await stateStore.read {
+            ($0.isOldLog, $0.member(named: member.name) == nil)
+        }
+        let isUninstalled = isBeingUninstalled && !isOldLog
+        let isRenamed = isUnlisted && !isOldLog
         let isReported = await stateStore.read { state in
             guard let known = state.members[node] else { return true }
             if state.isReportDue(from: node, atSeconds: now) { return false }

@@ -50,7 +50,7 @@ extension ClusterRuntime {
             // A child task would be waited for, and a proposal does not end when it is cancelled.
             let report = Task { await reportMyself() }
             _ = await stateStore.wait(within: .seconds(2)) {
-                $0.members[node]?.isUninstalled ?? true
+                $0.isOldLog || $0.members[node]?.isUninstalled ?? true
             }
             report.cancel()
         }

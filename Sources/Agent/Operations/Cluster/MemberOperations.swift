@@ -235,7 +235,8 @@ struct MemberOperations: Sendable {
         until isDone: @escaping @Sendable (borrowing ReplicatedState) -> Bool
     ) async throws(ControlError) {
         let deadline = ContinuousClock.now + .seconds(20)
-        let author = ControlAuthor.current.map { CommandAuthor($0, host: cluster?.nodeName ?? "") }
+        let person = await store.read(\.isOldLog) ? nil : ControlAuthor.current
+        let author = person.map { CommandAuthor($0, host: cluster?.nodeName ?? "") }
         while ContinuousClock.now < deadline {
             let context = MembershipContext(
                 timeSeconds: store.clock(), author: author)

@@ -104,6 +104,7 @@ struct ClusterCheck: Sendable {
             return .upgradeUnfinished(waitingFor: older, hasLeader: hasLeader)
         }
         guard !hasLeader else { return nil }
+        if cluster.isTooNew { return .membersTooOld }
         if let reason = cluster.obstacle {
             return .joinRefused(
                 reason: reason, CertificateIssuer(cluster.configuration),

@@ -2,6 +2,7 @@ import AgentStatus
 import ClusterMembership
 import ClusterState
 import Consensus
+import Inventory
 import Problems
 import StateStorage
 import ZonePublishing
@@ -27,7 +28,7 @@ extension ProblemSurvey {
     /// What this node lacks now. A problem of its own says so, unless it is the lead.
     private func lacking() async -> Set<OngoingFailures.Work.Need> {
         let lead = await store.lead
-        let isPaused = await store.read(\.isPaused)
+        let isPaused = await store.read { $0.isPaused && $0.level < DerivationRules.latest.level }
         let isExcluded = await store.stateStore.obstacle != nil || isPaused
         var lacking: Set<OngoingFailures.Work.Need> = []
         if isExcluded || lead.leader == nil { lacking.insert(.quorum) }

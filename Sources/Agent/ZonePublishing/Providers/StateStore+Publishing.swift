@@ -18,13 +18,16 @@ extension StateStore {
         return term
     }
 
-    /// Called before each portion is written. Throws if another node leads now, or if publishing is
-    /// paused.
+    /// Called before each portion is written. Throws if another node leads now, or if publishing or
+    /// all changes are paused.
     func checkMayWrite(
         for request: PublishingRequest, under term: UInt64
     ) async throws(ProviderError) {
         guard await confirmedTerm() == term else {
             throw ProviderError(.cancelled, reason: "another node leads now")
+        }
+        do { try await awaitUpgrade() } catch {
+            throw ProviderError(.transient, reason: "\(error)")
         }
         if !request.isClean, read({ $0.isPublishingPaused }) {
             throw ProviderError(

@@ -36,7 +36,7 @@ struct Hello: Hashable {
     func objectionToVersion(isAgent: Bool) -> String? {
         guard versions.overlaps(Self.versions) else { return "it speaks versions \(versions)" }
         guard isAgent, recentIncarnations == nil else { return nil }
-        return "a version before 0.8.0 cannot work with 0.9.0 or later; upgrade the older host"
+        return PeerError.oldVersionReason
     }
 
     /// Encodes the hello as a frame's content.

@@ -54,7 +54,7 @@ extension ReplicatedState {
         case .sequential, .random:
             let found =
                 if let chosen = request.chosen {
-                    address(among: chosen, for: request)
+                    chosen.address(for: request, in: self)
                 } else {
                     preferred(for: request) ?? search(request, limit: 1).runs.first?.first
                 }

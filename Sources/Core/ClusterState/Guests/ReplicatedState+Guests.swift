@@ -58,7 +58,8 @@ extension ReplicatedState {
         idsByNumber[id.vmid] = id
         var entry = guests[id] ?? GuestEntry(Guest(id: id, kind: report.guest.kind, node: ""))
         // The operator's overrides survive a restore, but are dropped if the guest was destroyed.
-        let isRestored = before?.isRestored(as: report.guest) == true
+        let isRestored =
+            rules.replay.awaitsRestoredGuests && before?.isRestored(as: report.guest) == true
         let isSameGuest = isRestored || before?.guest.id == id && entry.goneAtSeconds == nil
         let overrides = (isSameGuest ? before?.guest.overrides : nil) ?? GuestOverrides()
         if !isSameGuest { orphanAliases(of: id) }

@@ -27,6 +27,10 @@ extension ReplicatedState {
     /// Whether this node takes no changes, since the members' states may differ.
     package var isPaused: Bool { replay != nil || adoptionIndex != nil }
 
+    /// Whether a host may still go back to a release before 0.8.0, which stops at a field of the
+    /// log that it does not know.
+    package var isOldLog: Bool { level < DerivationRules.knownLevels.lowerBound }
+
     /// Whether this node has to ask for the leader's state, and every member can read the request.
     package var needsAdoption: Bool {
         replay != nil && adoptionIndex == nil && level >= Command.Body.adopt(.request).level

@@ -218,7 +218,7 @@ extension ReplicatedState {
     /// Merges the running cluster's guests into the restored state as newer reports. Marks the
     /// backup's other guests as awaited, since they may not have been restored yet.
     private mutating func keepGuests(of present: ReplicatedState) {
-        for id in guests.keys.sorted() {
+        for id in guests.keys.sorted() where rules.replay.awaitsRestoredGuests {
             guard var entry = guests[id], entry.goneAtSeconds == nil || entry.isMissing else {
                 continue
             }

@@ -223,7 +223,7 @@ extension ReplicatedState {
         }
         for move in zones.staticMoves(under: resolved) { regrouped.moveSet(move) }
         trial.adopt(regrouped.statics)
-        trial.adopt(zones.provisioned)
+        if rules.replay.guardsDerivedNames { trial.adopt(zones.provisioned) }
         for (id, var entry) in guests {
             let claims = entry.derive(
                 under: new.naming, rules, nowSeconds: clockSeconds, order: order)
@@ -232,14 +232,15 @@ extension ReplicatedState {
         trial.restore(resolved, hosts: hostNames(under: new))
         let kept = trial.zones.values.reduce(into: Set<DomainName>()) { names, zone in
             names.formUnion(zone.names)
-        }.union(firstHostNames)
+        }.union(firstHostNames).union(rules.replay.guardsDerivedNames ? [] : derivedNames)
         return zones.zones.filter { $0.key != zones.catalog }.compactMapValues { zone in
             var lost = zone.names.subtracting(kept).subtracting(
                 zones.placeholderNames(in: zone.apex))
             // The brake cannot go on holding a guest's name whose zone leaves.
             lost.subtract(
                 zones.heldNames(in: zone.apex).filter {
-                    trial.zones[zone.apex] != nil || zones.address(ofPointer: $0) != nil
+                    rules.replay.chargesOwnRemovals
+                        && (trial.zones[zone.apex] != nil || zones.address(ofPointer: $0) != nil)
                 })
             return lost.isEmpty ? nil : lost.sorted()
         }
@@ -250,11 +251,23 @@ extension ReplicatedState {
     /// The names of the hosts in the zone that exists before anybody configures networks or a
     /// domain. Nobody chose them, so they go without approval.
     private var firstHostNames: Set<DomainName> {
-        guard settings.naming.mappings.isEmpty,
+        guard rules.replay.letsFirstZoneGo, settings.naming.mappings.isEmpty,
             let privateUse = DomainName("internal")
         else { return [] }
         let names = hostNames(under: settings).map(\.name)
         return Set(names.filter { $0.isAtOrBelow(privateUse) })
+    }
+
+    /// The published names, reverse ones too, of the guests whose own name is derived.
+    private var derivedNames: Set<DomainName> {
+        let derived = guests.filter { _, entry in
+            entry.publication(under: settings.naming, rules).claims.contains {
+                guard case .host(_, _, _, let evidence) = $0 else { return false }
+                return evidence.nameOrigin == .derived
+            }
+        }
+        let names = zones.zones.values.flatMap(\.names)
+        return Set(names.filter { zones.occupants(of: $0).contains { derived[$0] != nil } })
     }
 }
 

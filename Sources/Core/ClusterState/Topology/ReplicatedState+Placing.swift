@@ -48,7 +48,7 @@ extension ReplicatedState {
     /// - Parameter former: the declared networks and the subnets of SDN before a change.
     mutating func moveClaims(since former: [Network]) {
         let present = settings.networks + sdn.networks
-        guard present != former else { return }
+        guard rules.replay.tiesClaimsToGuests, present != former else { return }
         let before = Dictionary(grouping: former, by: \.prefix)
         let pools = Set(present.map(\.pool))
         for network in present {

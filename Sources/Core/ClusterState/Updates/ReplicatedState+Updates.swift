@@ -35,7 +35,8 @@ extension ReplicatedState {
         }
         if let refusal = excess(of: changes, for: key) { return refusal }
         store(changes, for: key)
-        for written in update.renewedSets.union(changes.map(\.key)).sorted() {
+        for written in update.renewedSets.union(changes.map(\.key)).sorted()
+        where rules.replay.managesLeases {
             zones.renew(written, of: key.name, atSeconds: now)
         }
         guard !changes.isEmpty else { return nil }

@@ -8,6 +8,8 @@ package struct SetupPreview: Codable, Hashable, Sendable {
     package var removals: HeldSettings?
     /// The names that would go even without what setup was asked for; missing if there are none.
     package var otherRemovals: HeldSettings?
+    /// Always `false`: the brake holds back no approved change.
+    package var isBraked = false
     /// The domain that setup's domain replaces; missing if there is none.
     package var formerDomain: FormerDomain?
     /// The providers whose lists of zones leave out setup's domain; missing if there are none.

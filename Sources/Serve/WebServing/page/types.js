@@ -32,12 +32,11 @@
  * @typedef {{time: number, id?: string, name?: string, node: ClusterNode, standing: string,
  *   role?: string, leader?: ClusterNode, term: number, commit_index: number, applied_index: number,
  *   level: number, highest_level: number, quorum: Quorum, pending: Pending[],
- *   digests?: DigestComparison, log: LogSize, snapshot?: SnapshotSize,
- *   problems?: ReportedProblem[], notices?: ReportedProblem[],
- *   cluster_codes?: string[]}} ClusterStatusAnswer
+ *   digests?: DigestComparison, log: LogSize, snapshot?: SnapshotSize, problems: ReportedProblem[],
+ *   notices: ReportedProblem[], cluster_codes: string[]}} ClusterStatusAnswer
  * @typedef {{provider: string, zone: string, name: string, type: string, reason: string,
  *   is_adoptable: boolean, standing: string[], wanted: string[]}} Conflict
- * @typedef {{conflicts: Conflict[], addresses?: AddressRow[]}} ConflictListAnswer
+ * @typedef {{conflicts: Conflict[], addresses: AddressRow[]}} ConflictListAnswer
  * @typedef {{name: string, listed: string[], answered: string[],
  *   records: KeepingRecord[]}} DifferingName
  * @typedef {{index: number, is_equal: boolean, nodes: NodeDigest[]}} DigestComparison
@@ -76,12 +75,12 @@
  * @typedef {{name: string, type: string, ttl: number, data: string}} GuestRecord
  * @typedef {{vmid: number, type: string, node: string, status: string, name?: string,
  *   is_gone: boolean, is_missing?: boolean, names: string[], addresses: string[],
- *   unpublished: number, reason?: string, code?: string, tags?: string[], pool?: string,
- *   link?: string, macs?: string[], aliases?: string[], unpublished_addresses?: string[],
- *   vlans?: number[], is_hidden?: boolean, ceded_name?: CededName,
+ *   unpublished: number, reason?: string, code?: string, tags: string[], pool?: string,
+ *   link?: string, macs: string[], aliases?: string[], unpublished_addresses: string[],
+ *   vlans: number[], is_hidden?: boolean, ceded_name?: CededName,
  *   address_tags?: string[]}} GuestSummary
- * @typedef {{is_healthy: boolean, checks: Check[], problems?: ReportedProblem[],
- *   notices?: ReportedProblem[]}} HealthAnswer
+ * @typedef {{is_healthy: boolean, checks: Check[], problems: ReportedProblem[],
+ *   notices: ReportedProblem[]}} HealthAnswer
  * @typedef {{address: string, evidence: string, since: number, reason?: string,
  *   vlan?: number}} HeardAddress
  * @typedef {{name: string, address: string}} HeldAddress
@@ -138,7 +137,7 @@
  * @typedef {{kind: string, network?: string, prefix?: string, routing_domain?: string,
  *   domain?: string, address?: string, new_address?: string, recipe?: string}} ProblemAction
  * @typedef {{summary: string, advice: string[], guest?: string, details?: ProblemSentence,
- *   remedies?: ProblemRemedy[]}} ProblemExplanation
+ *   remedies: ProblemRemedy[]}} ProblemExplanation
  * @typedef {{index: number, problems: ReportedProblem[], mutes: MutedCode[]}} ProblemListAnswer
  * @typedef {{steps: ProblemSentence[], action?: ProblemAction}} ProblemRemedy
  * @typedef {{parts: SentencePart[]}} ProblemSentence
@@ -187,7 +186,7 @@
  * @typedef {{version: string, host: string, cluster?: string, state_index: number, time: number,
  *   uptime_seconds: number, is_publishing_paused: boolean, sources: Source[],
  *   name_server?: NameServer, providers: Provider[], problems: ReportedProblem[],
- *   notices?: ReportedProblem[], guests?: GuestCount, muted?: ReportedProblem[], mutes?: number,
+ *   notices: ReportedProblem[], guests?: GuestCount, muted: ReportedProblem[], mutes: number,
  *   resolvers?: ResolverStatus[], needs_resolver?: boolean, backup?: BackupStatus}} StatusAnswer
  * @typedef {{action: string, name: string, type: string, from: string[], to: string[]}} Step
  * @typedef {{steps: Step[]}} StepGroup

@@ -41,7 +41,7 @@ extension ProblemSamples {
             Problem(
                 .guestsNotRecorded, error: PlainError(description: "no answer from the cluster")),
             .noCluster(.root), .noCluster(.otherMember),
-            .joinRefused(reason: "TLS ended: certificate expired", .otherMember),
+            .joinRefused(reason: "TLS ended: certificate expired", .otherMember), .membersTooOld,
             .hostRemoved(reportedBy: "pve2"), .notAdmitted, .awaitsReplacement("pve3"),
             .hostRolledBack("pve3", survivor: nil), .hostRolledBack("pve2", survivor: "pve1"),
             .twoClusters(beside: "pve2", own: "pve1"),

@@ -12,7 +12,7 @@ extension RandomLog {
         case .claim:
             oneIn(4)
                 ? RandomCommands.claim(&random)
-                : .claim(state.choosing(for: try claimRequest(), limit: 3))
+                : .claim(try claimRequest().decided(in: state, limit: 3))
         case .confirm: try settlement(.confirm)
         case .release: try settlement(.release)
         case .withdraw: try settlement(.withdraw)

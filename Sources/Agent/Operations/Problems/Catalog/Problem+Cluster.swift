@@ -125,6 +125,10 @@ extension Problem {
             remedies: issuer.refusalRemedies + (isUnanswered ? [.foundAnew] : []))
     }
 
+    static let membersTooOld = Problem(
+        .joinRefused, .agent, "this host cannot join members of a version before 0.8.0",
+        remedies: ["upgrade the package on all other hosts"])
+
     static func hostRefused(reason: String) -> Problem {
         Problem(
             .hostRemoved, .agent, "the cluster does not let this host in",
@@ -261,7 +265,7 @@ extension Problem {
         let gone: Remedy =
             hasLeader
             ? "if a host is gone for good, run `pipamctl cluster remove \(name)`"
-            : "if all others are gone for good, run `pipamctl cluster recover`"
+            : "if all others are gone for good, see `pipamctl cluster recover --help`"
         return Problem(
             .upgradeUnfinished, .agent,
             "this host answers DNS queries, but changes are paused until every host is upgraded",
