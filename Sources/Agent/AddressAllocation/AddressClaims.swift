@@ -27,7 +27,7 @@ package struct AddressClaims: Sendable {
     private static let attempts = 8
     /// How many runs of free addresses each attempt of a claim carries. An attempt fails only if
     /// concurrent claims have taken them all.
-    private static let chosenRuns = [16] + Array(repeating: 256, count: 15)
+    private static let chosenRuns = [64] + Array(repeating: 256, count: 15)
     /// How many interrupted allocations of one key are looked up at a server before a new one.
     private static let maximumOpenLookups = 4
 
@@ -293,7 +293,7 @@ package struct AddressClaims: Sendable {
         var refused: Receipt?
         for limit in Self.chosenRuns {
             let decided = await stateStore.read { request.decided(in: $0, limit: limit) }
-            if let refused, decided.chosen?.runs.isEmpty == true { return refused }
+            if let refused, decided.chosen?.first == nil { return refused }
             let receipt = try await submit(.claim(decided))
             guard decided.chosen != nil, receipt.outcomes.first?.refusal?.reason == .subnetFull
             else { return receipt }

@@ -4267,16 +4267,16 @@ package nonisolated struct MessageClaimAddress: @unchecked Sendable {
   fileprivate var _storage = _StorageClass.defaultInstance
 }
 
-/// The addresses for a claim, the best first. It gets the first one that has no claim.
+/// The addresses for a claim, the best first. It gets the first one that nobody has taken since.
 package nonisolated struct MessageChosenAddresses: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var runs: [MessageAddressRange] = []
+  package var free: [MessageAddressRange] = []
 
-  /// No other address was left, so these may have been in use before.
-  package var isLastResort: Bool = false
+  /// For when no free one is left. These may have been in use before.
+  package var lastResorts: [MessageAddressRange] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -15000,7 +15000,7 @@ nonisolated extension MessageClaimAddress.Outside: SwiftProtobuf.Message, SwiftP
 
 nonisolated extension MessageChosenAddresses: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ChosenAddresses"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}runs\0\u{3}is_last_resort\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}free\0\u{3}last_resorts\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -15008,26 +15008,26 @@ nonisolated extension MessageChosenAddresses: SwiftProtobuf.Message, SwiftProtob
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.runs) }()
-      case 2: try { try decoder.decodeSingularBoolField(value: &self.isLastResort) }()
+      case 1: try { try decoder.decodeRepeatedMessageField(value: &self.free) }()
+      case 2: try { try decoder.decodeRepeatedMessageField(value: &self.lastResorts) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    if !self.runs.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.runs, fieldNumber: 1)
+    if !self.free.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.free, fieldNumber: 1)
     }
-    if self.isLastResort != false {
-      try visitor.visitSingularBoolField(value: self.isLastResort, fieldNumber: 2)
+    if !self.lastResorts.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.lastResorts, fieldNumber: 2)
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageChosenAddresses, rhs: MessageChosenAddresses) -> Bool {
-    if lhs.runs != rhs.runs {return false}
-    if lhs.isLastResort != rhs.isLastResort {return false}
+    if lhs.free != rhs.free {return false}
+    if lhs.lastResorts != rhs.lastResorts {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

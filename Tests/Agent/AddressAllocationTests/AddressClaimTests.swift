@@ -84,15 +84,15 @@ import Threads
         await #expect(throws: ClaimFailure.self) { try await claim("e") }
     }
 
-    /// All choose from the same state, and only 16 of the gaps fit into a first attempt.
+    /// All choose from the same state, and only 64 of the gaps fit into a first attempt.
     @Test func concurrentClaimsChooseAgain() async throws {
         giveNothing()
-        for host in stride(from: 1, to: 120, by: 2) { await server.enter(try address(host)) }
+        for host in stride(from: 1, to: 250, by: 2) { await server.enter(try address(host)) }
         let given = try await withThrowingTaskGroup { group in
-            for key in 1...50 { group.addTask { try await claim("key\(key)") } }
+            for key in 1...100 { group.addTask { try await claim("key\(key)") } }
             return try await group.reduce(into: Set<String?>()) { $0.insert($1) }
         }
-        #expect(given == Set((1...50).map { "\($0 * 2)" }))
+        #expect(given == Set((1...100).map { "\($0 * 2)" }))
     }
 
     @Test func theServerGivesTheNextAddress() async throws {

@@ -49,15 +49,15 @@ import Testing
         #expect(isRandom ? Set(given) == Set(free + [nil]) : given == free + [nil])
     }
 
-    @Test mutating func releasedAddressesGoOldestFirst() throws {
-        for host in 1...62 { try grant(chosen("old\(host)")) }
+    @Test mutating func releasedAddressesGoLastAndOldestFirst() throws {
+        for host in 1...61 { try grant(chosen("old\(host)")) }
         for host in [40, 7, 23] {
             cluster.time += 10
             try release("old\(host)")
         }
         var given: [Int?] = []
-        for request in [chosen("a"), chosen("b"), chosen("c")] { given.append(try grant(request)) }
-        #expect(given == [40, 7, 23])
+        for request in ["a", "b", "c", "d"].map({ chosen($0) }) { given.append(try grant(request)) }
+        #expect(given == [62, 40, 7, 23])
     }
 
     @Test mutating func applyChoosesNoOtherAddress() throws {
@@ -72,9 +72,16 @@ import Testing
         let request = chosen("a")
         try grant(chosen("b"))
         try release("b")
-        #expect(try grant(request) == nil)
-        #expect(try grant(chosen("a")) == 2)
+        #expect(try grant(request) == 2)
         #expect(try grant(chosen("b")) == 1)
+    }
+
+    @Test mutating func aProposerThatWasBehindChoosesTheKeysFormerAddress() throws {
+        let request = chosen("a")
+        try grant(chosen("a", .exactly(try #require(IPAddress("10.0.5.9")))))
+        try release("a")
+        #expect(try grant(request) == nil)
+        #expect(try grant(chosen("a")) == 9)
     }
 
     @Test mutating func theFormerLevelLeavesTheChoiceToApply() throws {

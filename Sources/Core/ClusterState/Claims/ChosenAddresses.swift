@@ -1,26 +1,38 @@
 package import Inventory
 
 /// The addresses that the proposer of a claim has chosen, the best first. The claim gets the first
-/// one that has no claim, so concurrent claims need no second attempt. The log thus has the result,
-/// and a later version that searches differently replays it alike.
+/// one that nobody has taken since, so concurrent claims seldom need a second attempt. The log thus
+/// has the result, and a later version that searches differently replays it alike.
 package struct ChosenAddresses: Hashable, Sendable {
-    /// Empty if the proposer has found none.
-    package var runs: [AddressRange] = []
-    /// No other address was left, so these may have been in use before.
-    var isLastResort = false
+    /// Runs of consecutive addresses.
+    var free: [AddressRange] = []
+    /// For when no free one is left. These may have been in use before.
+    var lastResorts: [AddressRange] = []
 
-    /// The first address that has no claim, if the request may still have it.
+    /// The best address; `nil` if the proposer has found none.
+    package var first: IPAddress? { (free.first ?? lastResorts.first)?.first }
+
+    /// The first address that nobody has taken since, if the request may still have it.
     func address(for request: ClaimRequest, in state: borrowing ReplicatedState) -> IPAddress? {
-        let claimed = state.claimTable.numbers(in: request.pool.space)
-        let unclaimed = runs.lazy.compactMap { run in
-            claimed.firstFree(from: run.first.number).flatMap {
-                run.numbers.contains($0) ? request.pool.space.address($0) : nil
-            }
+        // A proposer that was behind did not know of it.
+        if let preferred = state.preferred(for: request) {
+            return preferred == first ? preferred : nil
         }
-        guard let address = unclaimed.first ?? runs.first?.first else { return nil }
-        if address == state.preferred(for: request) { return address }
-        let found = state.search(request, limit: 1, only: address)
-        return found.runs.isEmpty || found.isLastResort && !isLastResort ? nil : address
+        let space = request.pool.space
+        let claimed = state.claimTable.numbers(in: space)
+        let taken = [
+            claimed, state.endedClaims.numbers(in: space), state.entries.numbers(in: space),
+        ]
+        if let address = Self.first(of: free, besides: taken).map(space.address) {
+            return state.search(request, limit: 1, only: address).free.first?.first
+        }
+        guard let address = Self.first(of: lastResorts, besides: [claimed]).map(space.address)
+        else { return nil }
+        return state.search(request, limit: 1, only: address).first
+    }
+
+    private static func first(of runs: [AddressRange], besides taken: [NumberRuns]) -> UInt128? {
+        runs.lazy.compactMap { TakenNumbers(taken, in: $0.numbers).firstFree(in: $0.numbers) }.first
     }
 }
 
@@ -34,9 +46,9 @@ extension ClaimRequest {
         }
         var decided = self
         if let held = state.claim(of: key, in: pool), accepts(held.address) {
-            decided.chosen = ChosenAddresses(runs: [AddressRange(held.address)])
+            decided.chosen = ChosenAddresses(free: [AddressRange(held.address)])
         } else if let address = state.preferred(for: self) {
-            decided.chosen = ChosenAddresses(runs: [AddressRange(address)])
+            decided.chosen = ChosenAddresses(free: [AddressRange(address)])
         } else {
             decided.chosen = state.search(self, limit: limit)
         }

@@ -56,7 +56,7 @@ extension ReplicatedState {
                 if let chosen = request.chosen {
                     chosen.address(for: request, in: self)
                 } else {
-                    preferred(for: request) ?? search(request, limit: 1).runs.first?.first
+                    preferred(for: request) ?? search(request, limit: 1).first
                 }
             return found.map(Choice.success)
                 ?? .failure(.subnetFull(.pool(request.pool, range: request.range)))
@@ -158,22 +158,30 @@ extension ReplicatedState {
     /// How many random numbers are tried before the next free one after the last of them is taken.
     private static let draws = 16
 
-    /// Free addresses, from the lowest or a random one on. When none is left, those that have been
-    /// unused for longest, of released claims before expired ones; then destroyed guests'; then
-    /// devices'.
+    /// Free addresses, from the lowest or a random one on. When few are left, also those that have
+    /// been unused for longest, of released claims before expired ones. When there are none of
+    /// either, destroyed guests' addresses, and then devices'.
     ///
     /// - Parameter limit: the most runs of consecutive addresses to find.
     /// - Parameter only: the one address to consider; `nil` for all.
     func search(_ request: ClaimRequest, limit: Int, only: IPAddress? = nil) -> ChosenAddresses {
         let bounds = only.map { $0.number...$0.number } ?? request.pool.subnet.numbers
         let free = { freeRuns(for: request, within: bounds, resort: $0, limit: limit) }
-        var runs = free(.first)
-        guard runs.isEmpty, rules.replay.tiesClaimsToGuests, !request.hasAlternatives else {
-            return ChosenAddresses(runs: runs)
+        let first = free(.first)
+        let count = first.reduce(0) {
+            $0 + Int(min($1.last.number - $1.first.number, UInt128(limit))) + 1
         }
-        runs = longestUnused(for: request, within: bounds, limit: limit).map { AddressRange($0) }
-        if runs.isEmpty, rules.sparesDestroyedGuests { runs = free(.last) }
-        return ChosenAddresses(runs: runs.isEmpty ? free(.devices) : runs, isLastResort: true)
+        guard count < limit, rules.replay.tiesClaimsToGuests, !request.hasAlternatives else {
+            return ChosenAddresses(free: first)
+        }
+        var last = longestUnused(for: request, within: bounds, limit: limit).map {
+            AddressRange($0)
+        }
+        guard first.isEmpty, last.isEmpty else {
+            return ChosenAddresses(free: first, lastResorts: last)
+        }
+        if rules.sparesDestroyedGuests { last = free(.last) }
+        return ChosenAddresses(lastResorts: last.isEmpty ? free(.devices) : last)
     }
 
     /// The available addresses whose last claims ended longest ago, released ones before expired.

@@ -126,8 +126,8 @@ extension ClaimRequest {
         hasAlternatives = message.isPartial
         guard message.hasChosen else { return }
         chosen = ChosenAddresses(
-            runs: try AddressRange.list(message.chosen.runs, "claim_address.chosen"),
-            isLastResort: message.chosen.isLastResort)
+            free: try AddressRange.list(message.chosen.free, "chosen.free"),
+            lastResorts: try AddressRange.list(message.chosen.lastResorts, "chosen.last_resorts"))
     }
 
     var message: MessageClaimAddress {
@@ -143,8 +143,8 @@ extension ClaimRequest {
         if let maker { message.maker = maker }
         message.isPartial = hasAlternatives
         if let chosen {
-            message.chosen.runs = chosen.runs.map(\.message)
-            message.chosen.isLastResort = chosen.isLastResort
+            message.chosen.free = chosen.free.map(\.message)
+            message.chosen.lastResorts = chosen.lastResorts.map(\.message)
         }
         message.offer = isOffer
         message.followsGuest = followsGuest

@@ -40,6 +40,12 @@ struct TakenNumbers {
         ranges = ranges.joined(within: bounds)
     }
 
+    /// The numbers of these indexes.
+    init(_ indexes: [NumberRuns], in bounds: ClosedRange<UInt128>) {
+        self.bounds = bounds
+        self.indexes = indexes
+    }
+
     /// The addresses that no claim is given.
     init(
         forClaimsIn pool: ClaimPool, of table: AddressTable, resort: Resort,
