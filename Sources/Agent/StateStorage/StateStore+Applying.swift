@@ -152,6 +152,8 @@ extension StateStore: StateMachine {
     }
 
     private func recordDigests(_ apexes: some Collection<DomainName>) {
+        // After the replay of an old log, a zone's journal is not that of other members.
+        guard state.replay == nil else { return }
         for apex in apexes { digests.recordDigest(apex, state.zones.digest(of: apex)) }
     }
 

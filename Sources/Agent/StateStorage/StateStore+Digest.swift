@@ -11,8 +11,10 @@ package struct StateDigest: Codable, Hashable, Sendable {
 }
 
 extension StateStore {
-    /// The digest of the present state; `nil` if the system has no thread to spare.
+    /// The digest of the present state; `nil` if the system has no thread to spare, or this node
+    /// has replayed an old log.
     package func digest() async -> StateDigest? {
+        guard state.replay == nil else { return nil }
         beginHashing()
         return await hashed(at: state.index)
     }

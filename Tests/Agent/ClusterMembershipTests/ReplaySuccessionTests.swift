@@ -6,6 +6,8 @@ import Testing
 
 /// Who leads while members have replayed an old log.
 @Suite struct ReplaySuccessionTests {
+    private let now = ContinuousClock.now
+
     private func voters(_ levels: UInt32...) -> [Member] {
         zip(UInt64(1)..., levels).map { number, level in
             var member = Member(
@@ -24,7 +26,7 @@ import Testing
         var leaders: [UInt64] = [2]
         while let own = leaders.last, replayed.contains(own), leaders.count < 10,
             let heir = successions[own, default: ReplaySuccession()].heir(
-                of: own, among: members, isReady: { !down.contains($0) })
+                of: own, among: members, at: now, isReady: { !down.contains($0) })
         {
             leaders.append(heir.replica)
         }
@@ -38,6 +40,14 @@ import Testing
     @Test func theLeadStaysWithTheFirstThatNeededNoReplay() {
         #expect(leaders(of: voters(9, 9, 9), replayed: [2, 3]) == [2, 3, 1])
         #expect(leaders(of: voters(8, 9, 9), replayed: [2], down: [1]) == [2, 3])
+    }
+
+    @Test func aLeadThatComesBackIsHandedOverAgain() {
+        var succession = ReplaySuccession()
+        let heirs = [0, 1, 31].map { seconds in
+            succession.heir(of: 2, among: voters(8, 9, 9), at: now + .seconds(seconds)) { $0 != 1 }
+        }
+        #expect(heirs.map { $0?.replica } == [3, nil, 3])
     }
 
     @Test func theLeadGoesRoundOnceIfAllHaveReplayed() {

@@ -129,6 +129,10 @@ def pause(lab, name):
         claim = lab.until('a claim', lambda: lab.agents[other].post('/v1/addresses/claim', body))
         lab.until('its confirmation', lambda: lab.agents[other].post('/v1/addresses/confirm', body))
         lab.granted[key] = claim['claim']['address']
+    for one in lab.running:
+        one.ctl('cluster', 'status')
+    if found := alarms(lab.running):
+        fail('; '.join(found), lab)
     lab.say('paused: {0}, while the others confirm claims'.format(agent))
 
 

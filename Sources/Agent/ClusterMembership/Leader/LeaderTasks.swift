@@ -122,7 +122,7 @@ struct LeaderTasks: Sendable {
         let members = await stateStore.read { ReplaySuccession.members(of: $0) }
         guard !members.isEmpty else { return false }
         let status = try await replica.status()
-        let heir = succession.heir(of: status.id.number, among: members) {
+        let heir = succession.heir(of: status.id.number, among: members, at: .now) {
             takesPart($0, status) && isCaughtUp($0, status)
         }
         guard let heir, let id = ReplicaID(heir.replica) else { return false }
