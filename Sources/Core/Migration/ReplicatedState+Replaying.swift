@@ -10,8 +10,11 @@ extension ReplicatedState {
             objection(to: command, by: node) == nil
             ? replayAdmitted(command, by: node) : execute(command, by: node)
         if level < Migration.level, replay == nil { replay = ReplayRules(level: level) }
-        // By the old rules, any command may have changed any zone, and serials must not go back.
-        if isOld { zones.skipSerials(atSeconds: clockSeconds) }
+        // In the state that the old release had, any command may have changed any zone, and serials
+        // must not go back.
+        if isOld || replay != nil && !command.body.passesPause {
+            zones.skipSerials(atSeconds: clockSeconds)
+        }
         return result
     }
 
