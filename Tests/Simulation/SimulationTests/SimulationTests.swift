@@ -24,6 +24,14 @@ import Testing
         #expect(output.coverage[.adoptions] >= 12)
     }
 
+    /// A host is lost during the upgrade; a host has joined, and still needs a snapshot.
+    @Test(arguments: [106, 148])
+    func aPauseEndsDespite(seed: Int) async throws {
+        let output = try await SimulateProcess.run(first: seed, count: 1, kind: "migration")
+        #expect(output.status == 0, "\(output.breaches)")
+        #expect(output.coverage[.adoptions] > 0)
+    }
+
     /// A run depends neither on its process nor on the runs before it.
     @Test func aSeedAlwaysGivesTheSameRun() async throws {
         async let all = SimulateProcess.run(first: 1_000, count: 6)

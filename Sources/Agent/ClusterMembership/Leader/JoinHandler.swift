@@ -28,7 +28,9 @@ struct JoinHandler: Sendable {
                     reason: "node \(request.node) is already a member with another replica ID; "
                         + "run pipam reset on it, so that it joins as a new node")
             }
-            if member.addresses != request.addresses { await move(member, as: request) }
+            if member.addresses != request.addresses || member.level != request.level {
+                await update(member, as: request)
+            }
             return JoinReply(state: .member, contacts: await contacts())
         }
         let hosts = await stateStore.read { $0.guests.isEmpty ? [] : $0.hosts }
@@ -74,9 +76,9 @@ struct JoinHandler: Sendable {
         return !connected.contains { $0.number == holder.replica }
     }
 
-    /// Records the new addresses of a member. It cannot report them itself as long as this node
-    /// does not reach it, and asks again if this fails.
-    private func move(_ member: Member, as request: ClusterState.JoinRequest) async {
+    /// Records the new addresses or level of a member, which asks again if this fails. It cannot
+    /// report them itself while this node does not reach it, or has no snapshot for it in a pause.
+    private func update(_ member: Member, as request: ClusterState.JoinRequest) async {
         let report = MemberReport(
             node: member.node, version: request.version, level: request.level,
             addresses: request.addresses, sealingKey: member.sealingKey)

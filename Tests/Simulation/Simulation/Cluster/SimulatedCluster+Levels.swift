@@ -39,11 +39,16 @@ extension SimulatedCluster {
         guard let life = node.life, life.ticks % 10 == 0, life.submissions.count == 0,
             let known = life.state.members[node.node], known.level != node.levels.upperBound
         else { return }
-        let seconds = node.clock.seconds(at: now)
+        report(levelOf: node, known, on: node)
+    }
+
+    /// Proposes a report with the level that a node's program knows.
+    func report(levelOf node: SimulatedNode, _ known: Member, on proposer: SimulatedNode) {
+        let seconds = proposer.clock.seconds(at: now)
         let report = MemberReport(
             node: node.node, version: "\(node.levels.upperBound)", level: node.levels.upperBound,
             addresses: known.addresses)
-        submit([Command(.reportMember(report), atSeconds: seconds)], .level, on: node)
+        submit([Command(.reportMember(report), atSeconds: seconds)], .level, on: proposer)
     }
 
     /// While the former level is in force, entries may have only what its programs know.

@@ -9,7 +9,8 @@ extension SimulatedCluster {
         scenario.kind != .migration || node.isCurrent == nodes[slot].isCurrent
     }
 
-    /// Asks for the leader's state if the node needs it, or sends it if the node leads.
+    /// Asks for the leader's state if the node needs it, or sends it if the node leads. After the
+    /// faults, the operator also removes the hosts that hold up the pause.
     func endPause(_ node: SimulatedNode) {
         guard let life = node.life, node.isPaused, life.ticks % 5 == 0, life.submissions.count == 0
         else { return }
@@ -21,6 +22,23 @@ extension SimulatedCluster {
                 let command = Command(body, atSeconds: seconds, term: life.status.term)
                 guard node.life === life, submit([command], .adoption, on: node) else { return }
             }
+        } else if life.isLeader {
+            if isHealed, goneMember(of: life) != nil { return repair() }
+            reportNewcomer(by: node, life)
+        }
+    }
+
+    private func goneMember(of life: NodeLife) -> SimulatedNode? {
+        nodes.first { $0.isGone && life.configuration.members.contains($0.replica) }
+    }
+
+    /// A member that has no state yet goes on asking to join, and so tells the leader its level.
+    private func reportNewcomer(by leader: SimulatedNode, _ life: NodeLife) {
+        for node in nodes where node.isCurrent && node.life?.state.members[node.node] == nil {
+            guard node.life != nil, let known = life.state.members[node.node],
+                known.level != node.levels.upperBound
+            else { continue }
+            return report(levelOf: node, known, on: leader)
         }
     }
 }
