@@ -76,7 +76,14 @@ let core: [Target] = [
     module(
         "Core/ClusterState", "Problems", "Inventory", "Planning", "Records", "Zones",
         "ClusterMessages", protobuf, settings: memorySafe),
-    module("Core/Migration", "Inventory", "Records", "Zones", "ClusterState", settings: memorySafe),
+    module("Core/Migration", "Inventory", "Zones", "ClusterState", settings: memorySafe),
+]
+
+/// What settings are read from and declared with, below the edges that have settings.
+let configure: [Target] = [
+    module("Configure/Documents", "GuardedFiles", "Inventory", "CYAML", "TOMLKit"),
+    module("Configure/SettingsSchema", "Documents", "Inventory"),
+    module("Configure/NameserverOptions"),
 ]
 
 /// Targets that each talk to one outside system: Proxmox, DNS clients, providers or other members.
@@ -94,7 +101,8 @@ let edges: [Target] = [
         settings: strict),
     module(
         "Publish/Nameserver", "Inventory", "Records", "Zones", "ZoneFiles", "OpenSSL", "DNSWire",
-        "DnstapMessages", "Threads", "CSystemCalls", nioCore, nioPosix, protobuf, settings: strict),
+        "DnstapMessages", "Threads", "CSystemCalls", "NameserverOptions", nioCore, nioPosix,
+        protobuf, settings: strict),
     module(
         "Publish/Signing", "Inventory", "Records", "Zones", "OpenSSL", "Threads", "CSystemCalls"),
     // pipamctl links the next three. To start quickly, they use no server or TLS library.
@@ -183,11 +191,10 @@ let system: [Target] = [
 
 /// The jobs of the agent, which connect the core with the edges.
 let agent: [Target] = [
-    module("Agent/Documents", "GuardedFiles", "Inventory", "CYAML", "TOMLKit"),
     module(
-        "Agent/ConfigurationFiles", "Problems", "Documents", "Nameserver", "GuardedFiles",
-        "Inventory", "Records", "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads",
-        "Sockets", "CSystemCalls"),
+        "Agent/ConfigurationFiles", "Problems", "Documents", "GuardedFiles", "Inventory", "Records",
+        "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads", "Sockets", "CSystemCalls",
+        "NameserverOptions", "SettingsSchema"),
     module(
         "Agent/NodeEnrolment", "Problems", "ConfigurationFiles", "GuardedFiles", "ClusterState",
         "Inventory", "Control", "OpenSSL", "Threads", "CSystemCalls"),
@@ -201,8 +208,8 @@ let agent: [Target] = [
         "ClusterState", "Threads", log, lifecycle),
     module(
         "Agent/AgentStatus", "Problems", "ConfigurationFiles", "GuardedFiles", "Inventory",
-        "Planning", "Records", "Zones", "ClusterState", "Proxmox", "PeerConnections", "Nameserver",
-        "Control", "OpenSSL", "TerminalText", "Threads", log, lifecycle),
+        "Planning", "Records", "Zones", "ClusterState", "PeerConnections", "Nameserver", "Control",
+        "OpenSSL", "TerminalText", "Threads", log, lifecycle),
     module(
         "Agent/ClusterMembership", "Problems", "ConfigurationFiles", "NodeEnrolment",
         "StateStorage", "AgentStatus", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
@@ -226,7 +233,7 @@ let agent: [Target] = [
     module(
         "Agent/Provisioning", "ConfigurationFiles", "StateStorage", "AddressAllocation",
         "AgentStatus", "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState", "Planning",
-        "SmartProxy", "HTTPServer", "OpenSSL", "Threads", "Sockets", log, lifecycle),
+        "SmartProxy", "HTTPServer", "OpenSSL", "Threads", "Sockets", lifecycle),
     module(
         "Agent/Imports", "Inventory", "Records", "Zones", "ClusterState", "ZoneFiles", "Control",
         "InternationalNames", "TerminalText", "Documents", "Workbooks", "XMLReading"),
@@ -309,7 +316,7 @@ let tests: [Target] = [
         "TestSupport", "AgentTestSupport"),
     suite(
         "Agent/NodeEnrolmentTests", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",
-        "GuardedFiles", "Inventory", "ClusterState", "OpenSSL", "AgentTestSupport"),
+        "GuardedFiles", "Inventory", "ClusterState", "OpenSSL", "AgentTestSupport", "TestSupport"),
     suite(
         "Agent/StateStorageTests", "Problems", "StateStorage", "GuardedFiles", "Inventory",
         "Records", "Zones", "ClusterState", "Consensus", "Control", "ControlText", "ControlServing",
@@ -324,12 +331,12 @@ let tests: [Target] = [
     suite(
         "Agent/ClusterMembershipTests", "Problems", "ConfigurationFiles", "NodeEnrolment",
         "StateStorage", "ClusterMembership", "Inventory", "ClusterState", "Consensus",
-        "AgentTestSupport", log),
+        "AgentTestSupport", "GuardedFiles", "TestSupport", log),
     suite(
         "Agent/ZonePublishingTests", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "ZonePublishing", "Inventory", "Planning", "Records",
         "Zones", "ClusterState", "Consensus", "Nameserver", "PowerDNS", "DynamicUpdate",
-        "HTTPClient", "DNSWire", "Threads", "AgentTestSupport", "TestServers", log),
+        "HTTPClient", "DNSWire", "Threads", "AgentTestSupport", "TestServers", "Problems", log),
     suite(
         "Agent/GuestObservationTests", "Problems", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory",
@@ -347,9 +354,8 @@ let tests: [Target] = [
         "ZonePublishing", "Operations", "Inventory", "Planning", "Records", "Zones", "ClusterState",
         "Signing", "Control", "ControlText", "ControlServing", "OpenSSL", "Threads",
         "AgentTestSupport", "TestServers", "Consensus", "Nameserver", "ZoneFiles", "Proxmox",
-        "TerminalText",
-        "TestSupport", "HTTPClient", "ClusterMembership", "ConfigurationFiles", "NodeEnrolment",
-        "PeerConnections", "AddressAllocation", log),
+        "TerminalText", "TestSupport", "HTTPClient", "ClusterMembership", "ConfigurationFiles",
+        "NodeEnrolment", "PeerConnections", "AddressAllocation", "Documents", "GuardedFiles", log),
     suite(
         "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent", "Inventory",
@@ -486,7 +492,7 @@ let benchmarks: [Target] =
         .target(name: "Counting", path: "Benchmarks/dns/counting"),
         .executableTarget(
             name: "dns-bench",
-            dependencies: ["Nameserver", "DNSWire", "RecordFiles", "Counting"],
+            dependencies: ["Nameserver", "NameserverOptions", "DNSWire", "RecordFiles", "Counting"],
             path: "Benchmarks/dns",
             exclude: ["run", "soak", "lab.py", "rounds.py", "loader.c", "counting"],
             swiftSettings: strict),
@@ -508,6 +514,7 @@ let package = Package(
         .package(url: "https://github.com/LebJe/TOMLKit", exact: "0.6.0"),
         .package(path: "Dependencies"),
     ],
-    targets: core + edges + platform + system + agent + programs + benchmarks + chosenTests,
+    targets: core + configure + edges + platform + system + agent + programs + benchmarks
+        + chosenTests,
     swiftLanguageModes: [.v6]
 )

@@ -1,7 +1,8 @@
-import Glibc
 package import Documents
+import Glibc
 import GuardedFiles
 package import OpenSSL
+import SettingsSchema
 
 /// How agents on Proxmox hosts read guests if their own files do not say how: from the API of their
 /// host, with the token that `pipamctl setup` keeps for the whole cluster.

@@ -1,5 +1,5 @@
 package import Inventory
-package import Nameserver
+package import NameserverOptions
 
 /// The configuration, read and checked: plain data without files, environment or defaults still to
 /// be filled in. `docs/reference/configuration.md` says what each key means.
@@ -185,7 +185,7 @@ extension Configuration {
         package var workers = 1
         /// The largest answer over UDP, 512...4,096 octets.
         package var udpSizeOctets = 1_232
-        package var tcp = NameserverSettings.TCP()
+        package var tcp = TCPSettings()
         package var answers = AnswerSettings()
         /// Reverse zones of private networks are answered even if none of our zones covers them.
         package var holdsPrivateZones = true

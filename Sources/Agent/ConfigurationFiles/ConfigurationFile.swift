@@ -1,6 +1,7 @@
 package import Documents
 import GuardedFiles
 import OpenSSL
+import SettingsSchema
 
 /// Finds, reads and decodes the configuration.
 package enum ConfigurationFile {

@@ -2,6 +2,7 @@ import Documents
 import GuardedFiles
 import Inventory
 import OpenSSL
+import SettingsSchema
 
 /// The settings that a backup holds beside the state: the file that hosts share, and the keys of
 /// this host's own file that could stand there. It has no secret.

@@ -1,5 +1,6 @@
 import Documents
 import Inventory
+import SettingsSchema
 
 /// The secret with which `pipamctl provider add` tries a server.
 package struct TrialSecret: Sendable {

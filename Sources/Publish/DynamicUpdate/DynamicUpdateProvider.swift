@@ -16,7 +16,7 @@ import Threads
 /// A server cannot check a `FencingStamp`. Instead, no request of `apply` lasts longer than
 /// `DynamicUpdateSettings.writeDeadline`, and the comparison fails for records that a newer leader
 /// changed meanwhile.
-package actor DynamicUpdateProvider: Provider {
+package actor DynamicUpdateProvider: Provider, ZoneProposing, ZoneObserver, ForeignChangeObserver {
     /// Entries are told apart by owner and type.
     package typealias Key = RecordSetKey
     /// Entries are whole record sets.

@@ -1,4 +1,5 @@
 package import Inventory
+package import NameserverOptions
 
 /// The transport protocol of a message.
 package enum Transport: String, Sendable, BitwiseCopyable, CustomStringConvertible {
@@ -27,30 +28,13 @@ package struct NameserverSettings: Sendable {
     /// The settings for answers. `tcp.idleTimeout` takes the place of their `keepalive`.
     package var answers = AnswerSettings()
     /// The connection limits and timeouts of DNS over TCP.
-    package var tcp = TCP()
+    package var tcp = TCPSettings()
     /// DNS over TLS (RFC 7858); `nil`: none.
     package var tls: TLS?
     /// Who may transfer zones, and who is notified of their changes.
     package var transfer = TransferSettings()
     /// The settings for logging queries by dnstap; `nil`: off.
     package var dnstap: DnstapSettings?
-
-    /// Limits of TCP service (RFC 7766, RFC 9210).
-    package struct TCP: Equatable, Sendable {
-        /// The maximum number of open connections.
-        package var connections = 256
-        /// The maximum number of open connections from one IPv4 address or one IPv6 /64.
-        package var connectionsPerClient = 16
-        /// A connection without a complete query for so long is closed. A client that sends its
-        /// query octet by octet is bound by it too, and so is one that reads no answers.
-        package var idleTimeout = Duration.seconds(10)
-        /// The longest query accepted, in octets; a longer one closes the connection.
-        package var queryOctets = 4_096
-        /// The listen backlog: how many connections may wait to be accepted.
-        package var backlog = 128
-
-        package init() {}
-    }
 
     /// The settings of DNS over TLS (RFC 7858, RFC 9103). Other limits are those of TCP.
     package struct TLS: Sendable {

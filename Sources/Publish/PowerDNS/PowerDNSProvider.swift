@@ -12,7 +12,9 @@ import Threads
 /// several where the server would not accept it whole. PowerDNS cannot check a `FencingStamp`.
 /// Instead, no request of `apply` lasts longer than `PowerDNSSettings.writeDeadline` from the call,
 /// the wait for earlier writes included.
-package actor PowerDNSProvider: Provider {
+package actor PowerDNSProvider: Provider, ZoneProposing, ZoneObserver, ForeignChangeObserver,
+    DisabledSetListing
+{
     /// Entries are told apart by owner and type.
     package typealias Key = RecordSetKey
     /// Entries are whole record sets.

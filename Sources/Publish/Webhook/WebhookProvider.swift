@@ -1,4 +1,4 @@
-import ForeignZones
+package import ForeignZones
 import HTTPClient
 package import Inventory
 package import Planning
@@ -15,7 +15,7 @@ import Threads
 ///
 /// A provider cannot check a `FencingStamp`. Instead, nothing is sent later than
 /// `WebhookSettings.writeDeadline` after the call of `apply`.
-package actor WebhookProvider: Provider {
+package actor WebhookProvider: Provider, ZoneListing, ForeignChangeObserver, MarkSettling {
     /// Entries are told apart by owner and type.
     package typealias Key = RecordSetKey
     /// Entries are whole record sets.

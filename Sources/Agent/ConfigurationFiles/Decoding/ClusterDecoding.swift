@@ -1,5 +1,6 @@
 import Documents
 import Inventory
+import SettingsSchema
 
 /// Decodes the settings of one host in the cluster of agents. Settings that must be the same on all
 /// hosts are not in its file.

@@ -1,5 +1,6 @@
 import Documents
 import Inventory
+import SettingsSchema
 
 /// Turns a document into a `Configuration`, and continues after errors to report all at once.
 /// Values of the wrong kind were reported by `SchemaCheck` and count as absent.
@@ -229,10 +230,5 @@ extension ConfigurationDecoder {
             }
         }
         return networks.sorted()
-    }
-
-    /// Texts of a list, sorted and without duplicates.
-    func sortedTexts(_ section: ConfigurationSection, _ key: String) -> [String] {
-        Set(section.elements(key)?.compactMap(\.text) ?? []).sorted()
     }
 }

@@ -1,5 +1,6 @@
 import Documents
 import Inventory
+import SettingsSchema
 
 /// Decodes `[nameserver.dnstap]`.
 extension ConfigurationDecoder {

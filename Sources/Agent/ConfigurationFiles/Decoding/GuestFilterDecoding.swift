@@ -1,5 +1,6 @@
 import Documents
 import Inventory
+import SettingsSchema
 
 /// Decodes the Proxmox tags and resource pools by which guests are selected and trusted.
 extension ConfigurationDecoder {

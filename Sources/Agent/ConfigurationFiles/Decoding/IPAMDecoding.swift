@@ -1,5 +1,6 @@
 import Documents
 import Inventory
+import SettingsSchema
 
 /// Decodes `[ipam]`. If settings are missing that the earlier Go program did not need, that is a
 /// warning and no error, so that its configurations still work.
@@ -9,7 +10,7 @@ extension ConfigurationDecoder {
         guard asksFor("netbox", root) else { return nil }
         let section = root.section("ipam").section("netbox")
         if section.has("fields") {
-            configuration.sendsNotes = sortedTexts(section, "fields").contains(NetBoxFields.notes)
+            configuration.sendsNotes = section.sortedTexts("fields").contains(NetBoxFields.notes)
         }
         let token = secret(.netBoxToken, in: section)
         guard let text = section.text("url") else {
@@ -20,7 +21,7 @@ extension ConfigurationDecoder {
             }
             return nil
         }
-        guard let url = Self.pathURL(text) else {
+        guard let url = BaseURL(withPath: text) else {
             report(section, "url", BaseURL.wanted(text, example: "https://netbox.example.com"))
             return nil
         }
@@ -39,14 +40,14 @@ extension ConfigurationDecoder {
         server.fields = fields(section, among: NetBoxFields.all)
         server.defaults = defaults(section)
         server.claimNetworks = networks(section, "claim_networks") ?? []
-        warnOfReaders(section, url.base)
+        warnOfReaders(section, url)
         return server
     }
 
     /// The fields that are written; `nil` without the key. Unknown ones are reported.
     mutating func fields(_ section: ConfigurationSection, among known: [String]) -> [String]? {
         guard section.has("fields") else { return nil }
-        let fields = sortedTexts(section, "fields")
+        let fields = section.sortedTexts("fields")
         for field in fields where !known.contains(field) {
             report(
                 section, "fields",
@@ -57,7 +58,7 @@ extension ConfigurationDecoder {
 
     /// Reads a list of `FIELD=VALUE` into a dictionary by field.
     private mutating func defaults(_ section: ConfigurationSection) -> [String: String] {
-        sortedTexts(section, "defaults").reduce(into: [:]) { defaults, text in
+        section.sortedTexts("defaults").reduce(into: [:]) { defaults, text in
             let parts = text.split(separator: "=", maxSplits: 1).map { part in
                 String(part.drop { $0 == " " }.reversed().drop { $0 == " " }.reversed())
             }
@@ -81,7 +82,7 @@ extension ConfigurationDecoder {
         if !url.isEncrypted, !url.isLoopback, !isInsecure {
             warn(
                 section, "url",
-                "\(url.text) carries the token in the clear; write https://, or set insecure = "
+                "\(url.origin) carries the token in the clear; write https://, or set insecure = "
                     + "true if the network is yours alone")
         }
         if url.isEncrypted, isInsecure {
@@ -96,22 +97,6 @@ extension ConfigurationDecoder {
         let section = root.section("ipam")
         let isNamed = section.has(server) || section.text("provider")?.lowercased() == server
         return isNamed || server == "netbox" && !section.has("provider") && !section.has("phpipam")
-    }
-
-    /// Reads the URL of a server that may be below a path. The API's own path is dropped.
-    static func pathURL(_ text: String) -> (text: String, base: BaseURL)? {
-        guard !text.utf8.contains(where: { "?#@ ".utf8.contains($0) }),
-            let scheme = text.firstRange(of: "://")
-        else { return nil }
-        let rest = text[scheme.upperBound...]
-        let end = rest.firstIndex(of: "/") ?? rest.endIndex
-        guard let base = BaseURL(String(text[..<end])) else { return nil }
-        var path = text[end...]
-        while path.hasSuffix("/") { path = path.dropLast() }
-        for ending in ["/servers/localhost", "/api/v1", "/api"] where path.hasSuffix(ending) {
-            path = path.dropLast(ending.count)
-        }
-        return (base.text + path, base)
     }
 }
 

@@ -1,6 +1,7 @@
 import Documents
 import InternationalNames
 import Inventory
+import SettingsSchema
 
 extension ConfigurationDecoder {
     /// Reads sections such as `[mapping."example.com"]`, sorted by domain.

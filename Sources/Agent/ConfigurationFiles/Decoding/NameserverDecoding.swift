@@ -1,6 +1,7 @@
 import Documents
 import Inventory
-import Nameserver
+import NameserverOptions
+import SettingsSchema
 
 extension ConfigurationDecoder {
     /// Decodes `[nameserver]` and its subsections.

@@ -1,5 +1,6 @@
 import Documents
 import Inventory
+import SettingsSchema
 
 extension ConfigurationDecoder {
     /// Decodes `[ipam.phpipam]`; `nil` if phpIPAM is not configured or lacks a valid URL or login.
@@ -8,19 +9,19 @@ extension ConfigurationDecoder {
         let section = root.section("ipam").section("phpipam")
         require(section, "url", "give the base URL of phpIPAM")
         guard let text = section.text("url") else { return nil }
-        guard let url = Self.pathURL(text) else {
+        guard let url = BaseURL(withPath: text) else {
             report(section, "url", BaseURL.wanted(text, example: "https://ipam.example.com"))
             return nil
         }
         guard let access = access(section) else { return nil }
         var server = Configuration.PHPIPAM(url: url.text, access: access)
         server.app = app(section) ?? server.app
-        server.sections = section.has("sections") ? sortedTexts(section, "sections") : nil
+        server.sections = section.has("sections") ? section.sortedTexts("sections") : nil
         server.fields = fields(section, among: Configuration.PHPIPAM.allFields)
         server.trust = serverTrust(section)
         ConfigurationKey.phpIPAM.read(section, into: &server)
         server.claimNetworks = networks(section, "claim_networks") ?? []
-        warnOfReaders(section, url.base)
+        warnOfReaders(section, url)
         return server
     }
 

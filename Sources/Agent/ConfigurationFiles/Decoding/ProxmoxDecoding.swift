@@ -1,6 +1,7 @@
 import Documents
 import Inventory
 import OpenSSL
+import SettingsSchema
 
 extension ConfigurationDecoder {
     /// Decodes `[proxmox]`. The section is optional for a witness, and for a host that has an
@@ -194,66 +195,5 @@ extension ConfigurationDecoder {
             return path
         }
         return surroundings.path[...slash] + path
-    }
-}
-
-/// The base URL of an HTTP API: scheme, host and port.
-struct BaseURL {
-    /// The URL without a path.
-    package let text: String
-    /// Whether the scheme is https.
-    let isEncrypted: Bool
-    /// Whether the URL points to this host's loopback interface.
-    package let isLoopback: Bool
-
-    /// Reads `scheme://host[:port]`. A slash at the end and known paths such as `/api2/json` are
-    /// dropped. `nil` for anything else, such as user names and queries.
-    init?(_ text: String) {
-        var rest = text[...]
-        if rest.asciiLowercased.hasPrefix("https://") {
-            isEncrypted = true
-            rest = rest.dropFirst(8)
-        } else if rest.asciiLowercased.hasPrefix("http://") {
-            isEncrypted = false
-            rest = rest.dropFirst(7)
-        } else {
-            return nil
-        }
-        // The fragment that a browser shows in the address of Proxmox's pages.
-        if let page = rest.firstIndex(of: "#"), rest[page...].hasPrefix("#v1:") {
-            rest = rest[..<page]
-        }
-        for ending in ["/", "/api2/json", "/servers/localhost", "/api/v1"]
-        where rest.hasSuffix(ending) {
-            rest = rest.dropLast(ending.count)
-        }
-        guard let (host, port) = HostAndPort.split(rest), HostAndPort.isHost(host) else {
-            return nil
-        }
-        let portText = port.map { ":\($0)" } ?? ""
-        self.text = (isEncrypted ? "https://" : "http://") + host.asciiLowercased + portText
-        isLoopback = Self.isLoopback(host)
-    }
-
-    /// Reads a Proxmox host without scheme, perhaps without port: the API uses TLS at 8006.
-    static func ofProxmox(_ text: String) -> BaseURL? {
-        guard let (host, port) = HostAndPort.split(text[...]), HostAndPort.isHost(host) else {
-            return nil
-        }
-        return BaseURL("https://\(host):\(port ?? 8006)")
-    }
-
-    /// Only "localhost" and loopback addresses count, not other names that begin like them.
-    private static func isLoopback(_ host: Substring) -> Bool {
-        if host.asciiLowercased == "localhost" || host == "[::1]" { return true }
-        guard case .v4(let address) = IPAddress(host) else { return false }
-        return address.bits >> 24 == 127
-    }
-
-    /// The message for an invalid URL. It quotes the text only if no password can be in it.
-    package static func wanted(_ text: String, example: String) -> String {
-        let mayHoldSecret = text.utf8.contains { "@?#".utf8.contains($0) }
-        let found = mayHoldSecret ? "a URL with a user, query or fragment" : "\"\(text)\""
-        return "found \(found), wanted a base URL such as \(example)"
     }
 }

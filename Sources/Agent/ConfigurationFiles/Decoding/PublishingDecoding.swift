@@ -1,4 +1,5 @@
 import Inventory
+import SettingsSchema
 
 /// Decodes the settings of DNS providers, the brake, the control socket and metrics.
 extension ConfigurationDecoder {
@@ -29,20 +30,20 @@ extension ConfigurationDecoder {
         require(section, "url", "give the API's base URL, such as http://127.0.0.1:8081")
         guard let text = section.text("url") else { return nil }
         // No other version of the API exists, and no proxy's path ends like one.
-        guard let (whole, url) = Self.pathURL(text), !whole.dropLast().hasSuffix("/api/v") else {
+        guard let url = BaseURL(withPath: text), !url.text.dropLast().hasSuffix("/api/v") else {
             report(section, "url", BaseURL.wanted(text, example: "http://127.0.0.1:8081"))
             return nil
         }
         if !url.isEncrypted, !url.isLoopback, section.boolean("insecure") != true {
             warn(
                 section, "url",
-                "\(url.text) carries the key in the clear; put a TLS proxy in front of it and "
+                "\(url.origin) carries the key in the clear; put a TLS proxy in front of it and "
                     + "write https://, or set insecure = true if the network is yours alone")
         }
         if url.isEncrypted, section.boolean("insecure") == true {
             warnOfInsecure(section, exposing: "key")
         }
-        return whole
+        return url.text
     }
 
     /// Decodes `[dns.rfc2136]`; `nil` if it is not configured or lacks a valid server.

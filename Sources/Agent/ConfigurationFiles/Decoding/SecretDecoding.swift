@@ -1,18 +1,9 @@
 import Documents
 import GuardedFiles
 import Inventory
+import SettingsSchema
 
-/// A secret of the configuration, and where it can be given.
-struct SecretKey {
-    /// The key that has the secret; with `_file` appended, the key that names a file.
-    package let key: String
-    /// The environment variable, which goes before both keys.
-    let variable: String
-    /// The file in the directory of systemd's credentials (`LoadCredential=`).
-    let credential: String
-    /// The forms in which it may be written, since people copy it from other files.
-    package let form: WrittenSecret.Form
-
+extension SecretKey {
     static let proxmoxToken = SecretKey(
         key: "token_uuid", variable: "PIPAM_PROXMOX_TOKEN_UUID", credential: "proxmox-token",
         form: .proxmoxToken)

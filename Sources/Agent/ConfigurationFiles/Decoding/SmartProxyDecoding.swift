@@ -1,5 +1,6 @@
 import Documents
 import Inventory
+import SettingsSchema
 
 /// Decodes `[smart_proxy]`.
 extension ConfigurationDecoder {
@@ -14,7 +15,7 @@ extension ConfigurationDecoder {
             Set(elements.compactMap { $0.text?.asciiLowercased })
         }
         if section.has("modules") {
-            proxy.modules = Set(sortedTexts(section, "modules").map(\.asciiLowercased))
+            proxy.modules = Set(section.sortedTexts("modules").map(\.asciiLowercased))
             for name in proxy.modules.subtracting(Configuration.SmartProxy.moduleNames).sorted() {
                 report(
                     section, "modules",

@@ -2,6 +2,7 @@ import Documents
 import Inventory
 import OpenSSL
 import Records
+import SettingsSchema
 
 /// Decodes `[nameserver.tls]`, and the rules for zone transfers over TLS.
 extension ConfigurationDecoder {

@@ -1,6 +1,7 @@
 import DNSWire
 import Documents
 import Inventory
+import SettingsSchema
 
 /// Decodes `[nameserver.transfer]`, `[nameserver.secondaries]` and `[nameserver.keys]`.
 extension ConfigurationDecoder {

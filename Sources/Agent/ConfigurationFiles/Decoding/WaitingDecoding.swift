@@ -1,5 +1,6 @@
 import Documents
 import Inventory
+import SettingsSchema
 
 /// Sections of the earlier Go program that have no effect here. They are still checked, so that
 /// mistakes in them are reported.
@@ -16,7 +17,7 @@ extension ConfigurationDecoder {
         }
         let peers = raft.section("peers")
         for peer in peers.entries {
-            let url = peer.node.text.flatMap(BaseURL.init)
+            let url = peer.node.text.flatMap { BaseURL($0) }
             if let number = Int(peer.key), number > 0, url != nil { continue }
             report(peers, peer.key, "wanted a node number above 0 and the peer's base URL")
         }

@@ -1,6 +1,7 @@
 import Documents
 import Inventory
 import Records
+import SettingsSchema
 
 extension ConfigurationDecoder {
     /// The most webhook providers allowed, since each runs a task of its own.
@@ -49,17 +50,17 @@ extension ConfigurationDecoder {
     /// authentication, so anybody who reaches the port can change all records.
     private mutating func webhookURL(_ section: ConfigurationSection) -> String? {
         guard let text = section.text("url") else { return nil }
-        guard let (whole, url) = Self.pathURL(text) else {
+        guard let url = BaseURL(withPath: text) else {
             report(section, "url", BaseURL.wanted(text, example: "http://127.0.0.1:8888"))
             return nil
         }
         if !url.isLoopback {
             warn(
                 section, "url",
-                "\(url.text) is another host, and the protocol has no password: let the provider "
+                "\(url.origin) is another host, and the protocol has no password: let the provider "
                     + "listen at 127.0.0.1 on each Proxmox host, or protect its port with a "
                     + "firewall")
         }
-        return whole
+        return url.text
     }
 }

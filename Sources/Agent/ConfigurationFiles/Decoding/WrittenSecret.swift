@@ -1,22 +1,9 @@
 import Documents
 import Inventory
+import SettingsSchema
 
 /// A secret as people paste it: as a program printed it, with its name, or in quotes.
 struct WrittenSecret: Equatable {
-    /// The kind of secret, which decides how programs print it.
-    enum Form: Equatable {
-        /// A token of Proxmox: its secret, `user@realm!name=secret`, `PVEAPIToken=...`, or what
-        /// `pveum user token add` prints.
-        case proxmoxToken
-        /// A key of an API, perhaps after the name of a setting or header.
-        case apiKey(names: [String])
-        /// A password, which may have spaces and any letters.
-        case password
-        /// A TSIG key: base64, an entry of a name server's configuration or of its tools' output,
-        /// or `algorithm:name:secret`.
-        case signingKey
-    }
-
     /// The secret alone, if it was found, else the whole text; never quoted in a message.
     package var text: String
     /// The name of the token or key that was written with the secret.
@@ -29,11 +16,11 @@ struct WrittenSecret: Equatable {
 
 extension WrittenSecret {
     /// The checked secret; `nil` if it is empty or has characters that its form does not allow.
-    func secret(of form: Form) -> Secret? { Secret(written: text, isPassword: form == .password) }
+    func secret(of form: SecretKey.Form) -> Secret? { Secret(written: text, isPassword: form == .password) }
 
     /// Extracts the secret from pasted text. If that has several TSIG keys, `owner` names the one
     /// to use.
-    init(_ written: String, form: Form, of owner: String? = nil) {
+    init(_ written: String, form: SecretKey.Form, of owner: String? = nil) {
         // A file with nothing but comments is read with them.
         let text =
             Self.withoutCommentLines(written) ?? Self.lines(of: written).joined(separator: "\n")

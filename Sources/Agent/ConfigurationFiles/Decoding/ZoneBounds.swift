@@ -1,5 +1,6 @@
 import Documents
 import Inventory
+import SettingsSchema
 import Zones
 
 /// Checks that our zones do not cover names of others.

@@ -1,6 +1,7 @@
 import Documents
 import Inventory
 import Records
+import SettingsSchema
 import Zones
 
 extension ConfigurationDecoder {

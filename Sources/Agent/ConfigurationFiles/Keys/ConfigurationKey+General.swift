@@ -1,3 +1,5 @@
+import SettingsSchema
+
 extension ConfigurationKey {
     static let general = SettingList(
         defaults: Configuration(),

@@ -1,4 +1,5 @@
 import Inventory
+import SettingsSchema
 
 extension ConfigurationKey {
     static let netBox = SettingList(

@@ -1,4 +1,5 @@
-import Nameserver
+import NameserverOptions
+import SettingsSchema
 
 extension ConfigurationKey {
     static let nameserver = SettingList(

@@ -1,3 +1,5 @@
+import SettingsSchema
+
 extension ConfigurationKey {
     static let web = SettingList(
         defaults: Configuration.Web(),

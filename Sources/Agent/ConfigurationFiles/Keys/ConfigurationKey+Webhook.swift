@@ -1,3 +1,5 @@
+import SettingsSchema
+
 extension ConfigurationKey {
     /// Keys of DNS hosts that are written to through providers for external-dns.
     static let webhook = [webhookURL] + webhookView + webhookWriting.keys

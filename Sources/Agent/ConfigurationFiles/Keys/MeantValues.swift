@@ -1,5 +1,6 @@
 package import Documents
 import Inventory
+import SettingsSchema
 
 /// Coerces values to the types that their keys require, where that is unambiguous.
 extension DocumentNode {

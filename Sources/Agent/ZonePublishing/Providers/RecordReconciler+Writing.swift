@@ -1,5 +1,6 @@
 import AgentStatus
 import ClusterState
+import ForeignZones
 import Inventory
 import Planning
 import Records

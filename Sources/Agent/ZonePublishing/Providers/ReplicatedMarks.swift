@@ -1,9 +1,9 @@
 import ClusterState
+import ForeignZones
 package import Planning
 package import Records
 package import StateStorage
 import Threads
-import Webhook
 
 /// Keeps a provider's ownership marks in the replicated state, so that the next leader has them.
 package struct ReplicatedMarks: MarkStore {

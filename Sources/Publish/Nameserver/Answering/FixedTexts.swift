@@ -1,4 +1,5 @@
 import DNSWire
+import NameserverOptions
 
 /// Answers queries for the server's identity and version: class CHAOS (RFC 4892) and NSID.
 struct FixedTexts: ~Copyable {

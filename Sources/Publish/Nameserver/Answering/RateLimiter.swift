@@ -1,5 +1,6 @@
 import DNSWire
 import Glibc
+import NameserverOptions
 
 /// Limits equal answers to one network ("Response Rate Limiting in the Domain Name System",
 /// ISC-TN-2012-1). One table of fixed size per worker: a flood of any kind makes nothing grow, and

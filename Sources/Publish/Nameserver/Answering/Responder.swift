@@ -1,4 +1,5 @@
 package import DNSWire
+package import NameserverOptions
 
 /// Builds the answer to a DNS query from the zones, transport, client address and time that it is
 /// given. It uses no clock, lock, allocation or socket. Each worker has its own responder, whose

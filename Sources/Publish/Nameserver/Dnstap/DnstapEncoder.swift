@@ -1,6 +1,7 @@
 import DNSWire
 import DnstapMessages
 import FoundationEssentials
+import NameserverOptions
 import SwiftProtobuf
 
 /// Encodes dnstap frames: Protocol Buffers of the type dnstap.Dnstap.

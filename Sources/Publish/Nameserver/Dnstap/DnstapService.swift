@@ -1,4 +1,5 @@
 import Glibc
+import NameserverOptions
 import Threads
 
 /// Sends queries and answers to the reader of a unix socket, on a thread of its own: workers leave

@@ -1,6 +1,7 @@
 import DNSWire
 import Glibc
 import NIOCore
+import NameserverOptions
 import OpenSSL
 
 /// One connection over TCP or TLS (RFC 1035 section 4.2.2, RFC 7766, RFC 7858): messages behind
@@ -16,7 +17,7 @@ final class StreamHandler: ChannelInboundHandler {
     /// Messages of a transfer that are written before the others on this thread have their turn.
     private static let messagesPerTurn = 4
 
-    private let settings: NameserverSettings.TCP
+    private let settings: TCPSettings
     private let responder: StreamResponder
     private var pending = ByteBuffer()
     private var lastQuery = NIODeadline.now()
@@ -45,7 +46,7 @@ final class StreamHandler: ChannelInboundHandler {
     /// - Parameter onHandshake: given with TLS, and called once: with `true` when the handshake
     ///   succeeded, with `false` if the connection ends before.
     init(
-        settings: NameserverSettings.TCP, responder: StreamResponder,
+        settings: TCPSettings, responder: StreamResponder,
         onHandshake: ((Bool) -> Void)? = nil
     ) {
         self.settings = settings

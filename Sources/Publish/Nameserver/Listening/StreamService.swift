@@ -2,6 +2,7 @@ import Glibc
 import Inventory
 import NIOCore
 import NIOPosix
+import NameserverOptions
 import OpenSSL
 
 /// Answers TCP and TLS with SwiftNIO on a thread of its own. One thread is enough: clients use TCP

@@ -1,4 +1,3 @@
-package import PowerDNS
 package import Records
 
 /// A provider that may store a record set without serving it.
@@ -6,5 +5,3 @@ package protocol DisabledSetListing: Actor {
     /// The sets whose records are all disabled, among those that `read` found last.
     var disabledSets: Set<RecordSetKey> { get }
 }
-
-extension PowerDNSProvider: DisabledSetListing {}

@@ -1,19 +1,22 @@
-import Documents
+package import Documents
 import Inventory
 
 /// A table of the document and its place, to read keys whose kind was checked before. A value of
 /// another kind counts as absent.
-struct ConfigurationSection {
+package struct ConfigurationSection {
     /// The keys from the root, as written.
     package let path: [String]
     /// The line where the table begins; `nil` if it is not in the document.
     package let line: Int?
     /// The table's keys and values, in the order of the document.
     package let entries: [DocumentEntry]
+    /// All keys that the document may have.
+    private let schema: [ConfigurationKey]
 
     /// A table, or an empty section for any other value.
-    init(_ node: DocumentNode?, path: [String]) {
+    package init(_ node: DocumentNode?, path: [String], schema: [ConfigurationKey]) {
         self.path = path
+        self.schema = schema
         line = path.isEmpty ? nil : node?.line
         if case .table(let entries) = node?.value {
             self.entries = entries
@@ -30,14 +33,19 @@ struct ConfigurationSection {
 
     /// The table of that name, empty if there is none.
     package func section(_ key: String) -> ConfigurationSection {
-        ConfigurationSection(entry(key)?.node, path: path + [entry(key)?.key ?? key])
+        ConfigurationSection(entry(key)?.node, path: path + [entry(key)?.key ?? key], schema: schema)
+    }
+
+    /// The table of one of `entries`.
+    package func section(_ entry: DocumentEntry) -> ConfigurationSection {
+        ConfigurationSection(entry.node, path: path + [entry.key], schema: schema)
     }
 
     /// The text of a key; `nil` for a value of another kind.
     package func text(_ key: String) -> String? { entry(key)?.node.text }
 
     /// The case that a key names, in any letter case.
-    func choice<Choice: RawRepresentable<String>>(_ key: String) -> Choice? {
+    package func choice<Choice: RawRepresentable<String>>(_ key: String) -> Choice? {
         text(key).flatMap { Choice(rawValue: $0.asciiLowercased) }
     }
 
@@ -68,12 +76,15 @@ struct ConfigurationSection {
     }
 
     /// The texts of a list with their lines; none without the key.
-    func texts(_ key: String) -> [(text: String, line: Int)] {
+    package func texts(_ key: String) -> [(text: String, line: Int)] {
         (elements(key) ?? []).compactMap { element in element.text.map { ($0, element.line) } }
     }
 
+    /// The texts of a list, sorted and without duplicates.
+    package func sortedTexts(_ key: String) -> [String] { Set(texts(key).map(\.text)).sorted() }
+
     /// The entries of a table of texts, or of a list of `{ from, to }`.
-    func pairs(_ key: String) -> [(from: String, to: String, line: Int)] {
+    package func pairs(_ key: String) -> [(from: String, to: String, line: Int)] {
         switch entry(key)?.node.value {
         case .table(let entries):
             entries.compactMap { entry in
@@ -96,7 +107,7 @@ struct ConfigurationSection {
     /// The range that the schema allows for a numeric key; `nil` for other keys.
     private func range(of key: String) -> ClosedRange<Int>? {
         let name = path.map(\.asciiLowercased) + [key]
-        switch ConfigurationKey.all.first(where: { $0.isAt(name) })?.kind {
+        switch schema.first(where: { $0.isAt(name) })?.kind {
         case .integer(let range), .seconds(let range), .milliseconds(let range): return range
         default: return nil
         }

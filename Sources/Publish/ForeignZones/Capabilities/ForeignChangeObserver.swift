@@ -1,16 +1,7 @@
-package import DynamicUpdate
 package import Inventory
-package import PowerDNS
-package import Webhook
 
 /// A provider whose surveys show that somebody else has changed a zone, though not what in it.
 package protocol ForeignChangeObserver: Actor {
     /// The zones that somebody else has changed since the last call.
     func drainForeignChanges() -> Set<DomainName>
 }
-
-extension PowerDNSProvider: ForeignChangeObserver {}
-
-extension DynamicUpdateProvider: ForeignChangeObserver {}
-
-extension WebhookProvider: ForeignChangeObserver {}

@@ -60,16 +60,6 @@ package struct ConfigurationKey: Equatable, Sendable {
         }
     }
 
-    /// The names of the keys and tables directly below `path`, in the order of `all`.
-    package static func names(below path: [String]) -> [String] {
-        var names: [String] = []
-        for key in all where key.path.count > path.count && key.path.starts(with: path) {
-            let name = key.path[path.count]
-            if !names.contains(name) { names.append(name) }
-        }
-        return names
-    }
-
     /// Whether a path, given in lower case, is that of this key.
     package func isAt(_ path: [String]) -> Bool {
         path.count == self.path.count
@@ -80,7 +70,8 @@ package struct ConfigurationKey: Equatable, Sendable {
         "\(range.lowerBound)...\(range.upperBound)"
     }
 
-    init(
+    /// Declares a key by its dotted name.
+    package init(
         _ name: String, _ kind: Kind, default defaultText: String, _ meaning: String,
         _ support: Support = .works
     ) {
@@ -90,19 +81,4 @@ package struct ConfigurationKey: Equatable, Sendable {
         self.meaning = meaning
         self.support = support
     }
-}
-
-extension ConfigurationKey {
-    /// All keys, in the order of the documentation.
-    package static let all = groups.flatMap(\.self)
-
-    /// All keys, grouped as in the tables of the documentation.
-    package static let groups: [[ConfigurationKey]] = [
-        general.keys, proxmox.keys, listening.keys, mapping, network, dns.keys,
-        powerDNS.keys + view(of: "dns.powerdns", zones: "(all)", hasPrivateAddresses: true),
-        dynamicUpdate.keys + view(of: "dns.rfc2136", zones: "(all)", hasPrivateAddresses: true),
-        webhook, netBox.keys, phpIPAM.keys,
-        [nameserver.keys, dnstap.keys, tls.keys, transfers.keys].flatMap(\.self), control, web.keys,
-        smartProxy.keys, cluster.keys, later,
-    ]
 }

@@ -1,10 +1,7 @@
-import Planning
-import Webhook
+package import Planning
 
 /// A provider that cannot change a record set and its mark together.
-protocol MarkSettling: Actor {
+package protocol MarkSettling: Actor {
     /// Lets the marks of completed changes describe only the new record sets.
     func settleMarks(in zone: String, stamp: FencingStamp) async throws(ProviderError)
 }
-
-extension WebhookProvider: MarkSettling {}
