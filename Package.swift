@@ -119,27 +119,33 @@ let edges: [Target] = [
     module(
         "Serve/WebServing", "Control", "HTTPClient", "HTTPServer", "OpenSSL", "GuardedFiles",
         "Inventory", "Threads", log, lifecycle, exclude: ["page"]),
+    module(
+        "Publish/ProviderDescriptors", "DNSWire", "ForeignZones", "HTTPClient", "Inventory",
+        "Planning", "Records", "SettingsSchema"),
+    module(
+        "Publish/ProviderCatalog", "DynamicUpdate", "NetBox", "PHPIPAM", "PowerDNS",
+        "ProviderDescriptors", "Webhook"),
     // Code that the DNS providers share.
     module("Publish/ForeignZones", "Inventory", "Planning", "Records", "OpenSSL"),
     // Code that the providers with an HTTP API share.
     module("Publish/ProviderHTTP", "Planning", "HTTPClient"),
     module(
         "Publish/PowerDNS", "Problems", "ForeignZones", "ProviderHTTP", "Inventory", "Planning",
-        "Records", "HTTPClient", "Threads"),
+        "Records", "HTTPClient", "Threads", "ProviderDescriptors", "SettingsSchema"),
     module(
         "Publish/DynamicUpdate", "ForeignZones", "Inventory", "Planning", "Records", "DNSWire",
-        "Threads", nioCore, nioPosix),
+        "Threads", "ProviderDescriptors", "SettingsSchema", nioCore, nioPosix),
     module(
         "Publish/Webhook", "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records",
-        "HTTPClient", "Threads"),
+        "HTTPClient", "Threads", "Documents", "ProviderDescriptors", "SettingsSchema"),
     // Code that the IPAM providers share.
     module("Publish/ForeignInventory", "Inventory", "Planning"),
     module(
         "Publish/NetBox", "Problems", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
-        "HTTPClient"),
+        "HTTPClient", "ProviderDescriptors", "SettingsSchema"),
     module(
         "Publish/PHPIPAM", "Problems", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
-        "Records", "HTTPClient"),
+        "Records", "HTTPClient", "ProviderDescriptors", "SettingsSchema"),
     .target(
         name: "Consensus",
         dependencies: ["GuardedFiles", "OpenSSL", "Threads", "CEtcdRaft", "CSystemCalls", log],
@@ -194,38 +200,39 @@ let agent: [Target] = [
     module(
         "Agent/ConfigurationFiles", "Problems", "Documents", "GuardedFiles", "Inventory", "Records",
         "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads", "Sockets", "CSystemCalls",
-        "NameserverOptions", "SettingsSchema"),
+        "NameserverOptions", "SettingsSchema", "HTTPClient", "ProviderCatalog",
+        "ProviderDescriptors"),
     module(
         "Agent/NodeEnrolment", "Problems", "ConfigurationFiles", "GuardedFiles", "ClusterState",
         "Inventory", "Control", "OpenSSL", "Threads", "CSystemCalls"),
     module(
         "Agent/StateStorage", "Problems", "Documents", "NodeEnrolment", "GuardedFiles", "Inventory",
-        "Planning",
-        "Records", "Zones", "ClusterState", "Consensus", "Control", "ControlServing", "HTTPClient",
-        "Migration", "OpenSSL", "TerminalText", "Threads", "CSystemCalls", log),
+        "Planning", "Records", "Zones", "ClusterState", "Consensus", "Control", "ControlServing",
+        "HTTPClient", "Migration", "OpenSSL", "TerminalText", "Threads", "CSystemCalls",
+        "ProviderCatalog", "ProviderDescriptors", log),
     module(
         "Agent/AddressAllocation", "Problems", "StateStorage", "Inventory", "Planning",
         "ClusterState", "Threads", log, lifecycle),
     module(
         "Agent/AgentStatus", "Problems", "ConfigurationFiles", "GuardedFiles", "Inventory",
         "Planning", "Records", "Zones", "ClusterState", "PeerConnections", "Nameserver", "Control",
-        "OpenSSL", "TerminalText", "Threads", log, lifecycle),
+        "OpenSSL", "TerminalText", "Threads", "ProviderDescriptors", log, lifecycle),
     module(
         "Agent/ClusterMembership", "Problems", "ConfigurationFiles", "NodeEnrolment",
         "StateStorage", "AgentStatus", "GuardedFiles", "Inventory", "Planning", "Records", "Zones",
         "ClusterState", "Proxmox", "Consensus", "PeerConnections", "Nameserver", "Control",
-        "ControlServing", "OpenSSL", "TerminalText", "Threads", "CSystemCalls", log, lifecycle),
+        "ControlServing", "OpenSSL", "TerminalText", "Threads", "CSystemCalls",
+        "ProviderDescriptors", log, lifecycle),
     module(
         "Agent/ZonePublishing", "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
         "ClusterMembership", "Inventory", "Planning", "Records", "Zones", "ClusterState",
-        "Nameserver", "Signing", "PowerDNS", "DynamicUpdate", "Webhook", "NetBox", "PHPIPAM",
-        "Control", "HTTPClient", "OpenSSL", "DNSWire", "TerminalText", "Threads",
-        "AddressAllocation", "ForeignZones", log, lifecycle),
+        "Nameserver", "Signing", "Control", "HTTPClient", "OpenSSL", "DNSWire", "TerminalText",
+        "Threads", "AddressAllocation", "ForeignZones", "ProviderDescriptors", log, lifecycle),
     module(
         "Agent/GuestObservation", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "ProxmoxGuests", "GuardedFiles", "Inventory",
         "Planning", "ClusterState", "Proxmox", "HostNetwork", "HTTPClient", "Threads",
-        "CSystemCalls", log),
+        "CSystemCalls", "ProviderDescriptors", log),
     module(
         "Agent/AddressTags", "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
         "ProxmoxGuests", "GuardedFiles", "Inventory", "Planning", "ClusterState", "HostNetwork",
@@ -239,20 +246,20 @@ let agent: [Target] = [
         "InternationalNames", "TerminalText", "Documents", "Workbooks", "XMLReading"),
     module(
         "Agent/Operations", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",
-        "StateStorage",
-        "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing", "GuardedFiles",
-        "Inventory", "Planning", "Records", "Zones", "ClusterState", "Consensus", "PeerConnections",
-        "Nameserver", "Signing", "Webhook", "Control", "ControlServing", "InternationalNames",
-        "OpenSSL", "TerminalText", "Threads", "DNSWire", "Imports", "SmartProxy", "HTTPClient",
-        "ResolverSetup", "AddressTags", "ProxmoxGuests", "Bridging", log),
+        "StateStorage", "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
+        "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Consensus",
+        "PeerConnections", "Nameserver", "Signing", "Control", "ControlServing",
+        "InternationalNames", "OpenSSL", "TerminalText", "Threads", "DNSWire", "Imports",
+        "SmartProxy", "HTTPClient", "ResolverSetup", "AddressTags", "ProxmoxGuests", "Bridging",
+        "ProviderCatalog", "ProviderDescriptors", log),
     module(
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
         "GuestObservation", "Provisioning", "Operations", "GuardedFiles", "Inventory", "Records",
-        "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "NetBox", "Control",
-        "ControlServing", "SmartProxy", "HTTPServer", "DNSWire", "WebServing", "OpenSSL",
-        "TerminalText", "Threads", "AddressTags", "HardwareDatabase", "Planning", log, lifecycle,
-        unixSignals),
+        "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "Control", "ControlServing",
+        "SmartProxy", "HTTPServer", "DNSWire", "WebServing", "OpenSSL", "TerminalText", "Threads",
+        "AddressTags", "HardwareDatabase", "Planning", "NameserverOptions", "ProviderCatalog",
+        "ProviderDescriptors", log, lifecycle, unixSignals),
 ]
 
 let programs: [Target] = [
@@ -307,13 +314,14 @@ let tests: [Target] = [
         name: "AgentTestSupport",
         dependencies: [
             "Documents", "ConfigurationFiles", "NodeEnrolment", "StateStorage", "GuardedFiles",
-            "Inventory", "ClusterState", "Consensus", "OpenSSL",
+            "Inventory", "ClusterState", "Consensus", "OpenSSL", "PowerDNS", "DynamicUpdate",
+            "Webhook", "NetBox", "PHPIPAM",
         ], path: "Tests/Support/AgentTestSupport",
         swiftSettings: strict),
     suite(
         "Agent/ConfigurationFilesTests", "Documents", "ConfigurationFiles", "GuardedFiles",
-        "Inventory", "DNSWire",
-        "TestSupport", "AgentTestSupport"),
+        "Inventory", "DNSWire", "TestSupport", "AgentTestSupport", "DynamicUpdate", "HTTPClient",
+        "NetBox", "PHPIPAM", "PowerDNS", "ProviderDescriptors", "SettingsSchema"),
     suite(
         "Agent/NodeEnrolmentTests", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",
         "GuardedFiles", "Inventory", "ClusterState", "OpenSSL", "AgentTestSupport", "TestSupport"),
@@ -336,7 +344,8 @@ let tests: [Target] = [
         "Agent/ZonePublishingTests", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "ZonePublishing", "Inventory", "Planning", "Records",
         "Zones", "ClusterState", "Consensus", "Nameserver", "PowerDNS", "DynamicUpdate",
-        "HTTPClient", "DNSWire", "Threads", "AgentTestSupport", "TestServers", "Problems", log),
+        "HTTPClient", "DNSWire", "Threads", "AgentTestSupport", "TestServers", "Problems",
+        "ForeignZones", "ProviderDescriptors", log),
     suite(
         "Agent/GuestObservationTests", "Problems", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory",
@@ -360,7 +369,8 @@ let tests: [Target] = [
         "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent", "Inventory",
         "Records", "Zones", "ClusterState", "Proxmox", "Nameserver", "HTTPClient", "DNSWire",
-        "NodeEnrolment", "AgentTestSupport", "TestServers", log, lifecycle),
+        "NodeEnrolment", "AgentTestSupport", "TestServers", "NameserverOptions",
+        "ProviderDescriptors", "SettingsSchema", "Webhook", log, lifecycle),
     suite("TidyTests"),
     // Appends to a log until it is killed.
     .executableTarget(
@@ -425,7 +435,7 @@ let tests: [Target] = [
         "DynamicUpdate", "HTTPClient", "DNSWire", "TestSupport", "TestServers"),
     suite(
         "Publish/WebhookTests", "Inventory", "Planning", "Records", "Webhook", "HTTPClient",
-        "TestServers"),
+        "TestServers", "ForeignZones"),
     // The control API with a fake agent behind it.
     .executableTarget(
         name: "control-fixture", dependencies: ["Control", "ControlServing", log],
@@ -492,7 +502,9 @@ let benchmarks: [Target] =
         .target(name: "Counting", path: "Benchmarks/dns/counting"),
         .executableTarget(
             name: "dns-bench",
-            dependencies: ["Nameserver", "NameserverOptions", "DNSWire", "RecordFiles", "Counting"],
+            dependencies: [
+                "Nameserver", "NameserverOptions", "DNSWire", "RecordFiles", "Counting",
+            ],
             path: "Benchmarks/dns",
             exclude: ["run", "soak", "lab.py", "rounds.py", "loader.c", "counting"],
             swiftSettings: strict),

@@ -25,7 +25,8 @@ func settings() -> NetBoxSettings {
     var settings = NetBoxSettings(
         baseURL: url, token: token, cluster: cluster,
         clusterName: "bench \(cluster.description.prefix(8))")
-    settings.writeDeadline = .seconds(600)
+    settings.fields = Set(NetBoxField.Choice.allCases)
+    settings.timeout = .seconds(600)
     return settings
 }
 

@@ -1,4 +1,5 @@
 package import Problems
+package import ProviderDescriptors
 import TerminalText
 
 /// The problems that the agent's services raise.
@@ -17,14 +18,16 @@ extension Problem {
             ])
     }
 
-    /// The configuration asks for NetBox, and `warning` says what it lacks.
-    package static func netBoxUnused(path: String, warning: String) -> Problem {
+    /// The configuration asks for a provider, and `warning` says what it lacks.
+    package static func providerUnused(_ kind: ProviderKind, path: String, warning: String)
+        -> Problem
+    {
         Problem(
-            .providerUnused, .file(path), "NetBox is configured only in part",
+            .providerUnused, .file(path), "\(prose: kind.product) is configured only in part",
             details: "\(unstructured: warning)",
             remedies: [
                 Remedy(
-                    "add what is missing, or take NetBox out of [ipam]",
+                    "add what is missing, or take \(prose: kind.product) out of [\(kind.group.rawValue)]",
                     "then run `systemctl reload pipam`")
             ])
     }

@@ -18,6 +18,11 @@ extension Configuration {
             package var octets: [UInt8]? {
                 DigitText.octets(base64: secret.exposed).flatMap { $0.isEmpty ? nil : $0 }
             }
+
+            /// The key for signatures; `nil` without a valid secret.
+            package var signingKey: TSIGKey? {
+                octets.map { TSIGKey(name: name.wire, algorithm: algorithm, secret: $0) }
+            }
         }
 
         /// A secondary name server.

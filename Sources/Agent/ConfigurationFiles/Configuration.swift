@@ -85,25 +85,17 @@ package struct Configuration: Equatable, Sendable {
     package var logLevel = LogLevel.info
     /// Limits how many records are removed or changed within an hour.
     package var brake = Brake()
-    /// The PowerDNS server that records are written to; `nil` if there is none.
-    package var powerDNS: PowerDNS?
-    /// The server that gets dynamic updates; `nil` if there is none.
-    package var dynamicUpdate: DynamicUpdate?
-    /// Providers for external-dns that records are written to, sorted by name, no name twice.
-    package var webhooks: [Webhook] = []
+    /// The servers that records and guests are written to.
+    package var providers = ConfiguredProviders()
     /// This host's part in the cluster of agents.
     package var cluster = Cluster()
     /// The socket for `pipamctl`.
     package var control = Control()
     /// Where metrics are served; `nil`: nowhere.
     package var metrics: Endpoint? = Self.usualMetrics
-    /// The NetBox in which guests are entered; `nil` if there is none.
-    package var netBox: NetBox?
-    /// Whether `ipam.netbox.fields` asks for the guests' notes, even if this host lacks the token;
+    /// Whether a provider's `fields` ask for the guests' notes, even if this host lacks its secret;
     /// `nil` without that key.
     package var sendsNotes: Bool?
-    /// The phpIPAM in which guests' addresses are entered; `nil` if there is none.
-    package var phpIPAM: PHPIPAM?
     /// The settings of the web interface; `nil` if it is off.
     package var web: Web?
     /// The Smart Proxy for Foreman; `nil` if it is off.
@@ -238,55 +230,6 @@ extension Configuration {
         package var percent = 10
     }
 
-    /// How the TLS certificate of a provider's server is checked.
-    package struct ServerTrust: Equatable, Sendable {
-        /// PEM file of the CAs to trust; `nil`: the system's.
-        package var caFile: String?
-        /// SHA-256 of the server's certificate, 32 octets: the only one that is accepted.
-        package var fingerprint: [UInt8]?
-        /// Whether verification of the server's TLS certificate is skipped.
-        package var isInsecure = false
-    }
-
-    /// A PowerDNS server that records are written to.
-    package struct PowerDNS: Equatable, Sendable {
-        /// Scheme, host and port of the PowerDNS API.
-        package var url: String
-        /// The API key.
-        package var key: Secret?
-        /// The server's name in its own API.
-        package var serverID = "localhost"
-        package var trust = ServerTrust()
-        /// Whether pipam writes to the provider's zones without an operator's approval.
-        package var isAutomaticallyApproved = false
-        /// Zones that the server does not have are created.
-        package var createsZones = false
-        /// The part of our zones that the server gets; `nil`: everything.
-        package var view: ZoneView?
-        /// The time limit for one request that writes.
-        package var timeout = Duration.seconds(4)
-        /// How long changes are collected before they are written together.
-        package var delay = Duration.seconds(5)
-    }
-
-    /// A server that records are written to by dynamic updates (RFC 2136).
-    package struct DynamicUpdate: Equatable, Sendable {
-        /// The server's address or host name.
-        package var host: String
-        /// The server's TCP port.
-        package var port: UInt16 = 53
-        /// The name of the TSIG key shared with this server.
-        package var key: DomainName?
-        /// Whether pipam writes to the provider's zones without an operator's approval.
-        package var isAutomaticallyApproved = false
-        /// The part of our zones that the server gets; `nil`: everything.
-        package var view: ZoneView?
-        /// The timeout for sending one batch of updates.
-        package var timeout = Duration.seconds(4)
-        /// How long changes are collected before they are written together.
-        package var delay = Duration.seconds(5)
-    }
-
     /// The unix socket through which `pipamctl` talks to the agent.
     package struct Control: Equatable, Sendable {
         /// The socket's absolute path.
@@ -294,29 +237,6 @@ extension Configuration {
         /// The group that may use the socket; `nil`: the one that the package creates, if it
         /// exists.
         package var group: String?
-    }
-
-    /// The settings for a NetBox server that guests are written to.
-    package struct NetBox: Equatable, Sendable {
-        /// Scheme, host, port and path, without `/api`.
-        package var url: String
-        /// The API token.
-        package var token: Secret
-        /// The NetBox cluster that VMs are put into.
-        package var cluster = "Proxmox VE"
-        /// The fields that are written; `nil` for `NetBoxFields.usual`.
-        package var fields: [String]?
-        /// Values for other fields of new objects, by field.
-        package var defaults: [String: String] = [:]
-        package var trust = ServerTrust()
-        /// Whether pipam writes to the server without an operator's approval.
-        package var isAutomaticallyApproved = false
-        /// The time limit for one request.
-        package var timeout = Duration.seconds(60)
-        /// How long changes are collected before they are written together.
-        package var delay = Duration.seconds(5)
-        /// Networks in which NetBox chooses the addresses for claims.
-        package var claimNetworks: [CIDR] = []
     }
 }
 

@@ -32,6 +32,8 @@ package enum ConfigurationFile {
         package let configuration: Configuration
         /// Digests of the provider settings, for comparison with other hosts.
         package let providers: ProviderDigests
+        /// The providers that are configured only in part.
+        package let unusedProviders: [UnusedProvider]
         /// Whether the shared file decides if this host serves the page.
         package internal(set) var isPageShared = false
         /// What the host's own file has of the keys that hosts can share, without secrets.
@@ -342,7 +344,10 @@ package enum ConfigurationFile {
         }
         return Loaded(
             path: surroundings.path, sharedPath: sharedPath, configuration: configuration,
-            providers: ProviderDigests(document.asMeant()), warnings: others.map(place))
+            providers: ProviderDigests(document.asMeant()),
+            unusedProviders: decoder.unusedProviders.map {
+                UnusedProvider(kind: $0.kind, warning: place($0.warning))
+            }, warnings: others.map(place))
     }
 }
 

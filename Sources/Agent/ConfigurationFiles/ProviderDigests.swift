@@ -1,5 +1,8 @@
 import Documents
 import OpenSSL
+import ProviderCatalog
+import ProviderDescriptors
+import SettingsSchema
 
 /// Digests of a configuration's provider settings, for hosts to compare: any of them may become the
 /// leader, which writes to providers by its own configuration.
@@ -7,11 +10,12 @@ package struct ProviderDigests: Codable, Equatable, Sendable {
     /// A digest of each value, by the path of its key.
     private var digests: [String: String] = [:]
 
-    private static let sections = [
-        ["dns", "powerdns"], ["dns", "rfc2136"], ["dns", "webhook"], ["ipam"],
-    ]
+    /// All of `[ipam]` is about providers, while `[dns]` has other keys too.
+    private static let sections =
+        ProviderCatalog.kinds(in: .dns).map { $0.table } + [[ProviderGroup.ipam.rawValue]]
     /// Keys left out of the digests: secrets and connection details may differ between hosts.
-    private static let ownKeys: Set = ["api_key", "token", "password", "timeout", "fingerprint"]
+    private static let ownKeys = Set(
+        ProviderCatalog.kinds.flatMap { $0.secrets }.map(\.key) + ["timeout", "fingerprint"])
 
     /// Creates the digests of a configuration without providers.
     package init() {}

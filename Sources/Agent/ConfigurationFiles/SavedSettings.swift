@@ -1,7 +1,10 @@
 import Documents
 import GuardedFiles
+import HTTPClient
 import Inventory
 import OpenSSL
+import ProviderCatalog
+import ProviderDescriptors
 import SettingsSchema
 
 /// The settings that a backup holds beside the state: the file that hosts share, and the keys of
@@ -35,30 +38,22 @@ package struct SavedSettings: Codable, Equatable, Sendable {
     /// Takes the settings from a configuration's files, and reads the CAs that they name.
     package init(_ loaded: ConfigurationFile.Loaded) {
         (text, format) = Self.text(of: loaded)
-        let configuration = loaded.configuration
-        let files = [
-            (["dns", "powerdns"], configuration.powerDNS?.trust.caFile),
-            (["ipam", "netbox"], configuration.netBox?.trust.caFile),
-            (["ipam", "phpipam"], configuration.phpIPAM?.trust.caFile),
-        ]
-        for case (let table, let path?) in files {
+        for case let provider as any HTTPSDescriptor in loaded.configuration.providers.all {
             // A file that cannot be read is a problem of its provider already.
-            guard let pem = try? Self.certificates(in: path) else { continue }
-            authorities.append(Authorities(table: table, pem: pem))
+            guard let pem = try? provider.trust.caFile.map(Self.certificates) else { continue }
+            authorities.append(Authorities(table: type(of: provider).table, pem: pem))
         }
     }
 
     /// The secrets that the settings need, in the order of the file.
     package var secrets: [NeededSecret] {
         let root = ConfigurationSection(document, path: [])
-        let phpIPAM = root.section("ipam").section("phpipam")
         let keys = root.section("nameserver").section("keys")
         let sections: [(ConfigurationSection, SecretKey)] =
-            [
-                (root.section("dns").section("powerdns"), .powerDNSKey),
-                (root.section("ipam").section("netbox"), .netBoxToken),
-                (phpIPAM, phpIPAM.has("user") ? .phpIPAMPassword : .phpIPAMToken),
-            ] + keys.entries.map { (keys.section($0.key), .transferKey($0.key)) }
+            ProviderCatalog.kinds.compactMap { kind in
+                let section = root.section(at: kind.table)
+                return kind.neededSecret(has: section.has).map { (section, $0) }
+            } + keys.entries.map { (keys.section($0.key), .transferKey($0.key)) }
         return sections.filter { $0.0.line != nil }.map {
             NeededSecret(table: $0.path, key: $1.key, fileName: $1.credential)
         }

@@ -1,5 +1,7 @@
 import Documents
 import Inventory
+import ProviderCatalog
+import ProviderDescriptors
 import SettingsSchema
 
 /// The secret with which `pipamctl provider add` tries a server.
@@ -21,7 +23,7 @@ package struct TrialSecret: Sendable {
     package static func read(_ octets: [UInt8], name: String)
         -> (secret: String, keyName: String?, algorithm: String?)?
     {
-        let keys: [SecretKey] = [.powerDNSKey, .netBoxToken, .phpIPAMToken, .phpIPAMPassword]
+        let keys = ProviderCatalog.kinds.flatMap { $0.secrets }
         let form = keys.first { $0.credential == name }?.form ?? .signingKey
         let written = WrittenSecret(
             String(validating: SavedText.unmarked(octets), as: UTF8.self) ?? "",

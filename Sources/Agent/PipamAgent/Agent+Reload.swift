@@ -169,8 +169,10 @@ extension ConfigurationFile.Loaded {
     /// What is wrong with a configuration that can be used.
     var problems: [Problem] {
         let api: Problem? = sourceProblem == nil ? nil : .apiNotConfigured(path: path)
-        let netBox = netBoxGap.map { Problem.netBoxUnused(path: $0.path, warning: "\($0)") }
+        let unused = (configuration.cluster.role == .full ? unusedProviders : []).map {
+            Problem.providerUnused($0.kind, path: $0.warning.path, warning: "\($0.warning)")
+        }
         let proxy = smartProxyGap.map { Problem.smartProxyUntrusted(place: $0.place) }
-        return [api, netBox, proxy].compactMap(\.self)
+        return ([api] + unused + [proxy]).compactMap(\.self)
     }
 }

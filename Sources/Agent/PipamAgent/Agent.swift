@@ -80,7 +80,7 @@ package struct Agent: Sendable {
         loaded = try ConfigurationFile.load(path: path, environment: environment, for: .start)
         let configuration = loaded.configuration
         addressServers = AddressServers(
-            isAwaited: configuration.hasAddressServers && configuration.cluster.role == .full)
+            isAwaited: !configuration.providers.ipam.isEmpty && configuration.cluster.role == .full)
         manager = ServiceManager(environment: environment)
         threshold = LogThreshold(configuration.loggerLevel)
         logger = .standardError(threshold, isJournal: JournalStream.isStandardError(environment))

@@ -1,6 +1,8 @@
 package import ClusterState
 import Inventory
 import Planning
+import ProviderCatalog
+import ProviderDescriptors
 import Zones
 
 extension ClusterSettings {
@@ -78,7 +80,7 @@ extension ClusterSettings {
     private var providerTables: [SettingsTable] {
         let dns = providers.sorted { $0.key < $1.key }.map { name, provider in
             var table = SettingsTable("dns.\(name)")
-            table.set(name == ProviderName.dynamicUpdate ? "server" : "url", text: provider.address)
+            table.set(ProviderCatalog.kind(of: name)?.addressKey ?? "url", text: provider.address)
             table.set("auto_approve", provider.isAutomaticallyApproved)
             guard let view = provider.view else { return table }
             table.set("zones", list: view.zones)

@@ -33,7 +33,13 @@ package struct ConfigurationSection {
 
     /// The table of that name, empty if there is none.
     package func section(_ key: String) -> ConfigurationSection {
-        ConfigurationSection(entry(key)?.node, path: path + [entry(key)?.key ?? key], schema: schema)
+        ConfigurationSection(
+            entry(key)?.node, path: path + [entry(key)?.key ?? key], schema: schema)
+    }
+
+    /// The table at a path below this one, empty if there is none.
+    package func section(at path: some Sequence<String>) -> ConfigurationSection {
+        path.reduce(self) { $0.section($1) }
     }
 
     /// The table of one of `entries`.

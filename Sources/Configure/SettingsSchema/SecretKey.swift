@@ -14,16 +14,19 @@ package struct SecretKey: Sendable {
         case signingKey
     }
 
+    /// What people call it, such as "API key".
+    package let title: String
     /// The key that has the secret; with `_file` appended, the key that names a file.
     package let key: String
     /// The environment variable, which goes before both keys.
     package let variable: String
-    /// The file in the directory of systemd's credentials (`LoadCredential=`).
+    /// The name of the file in which agents look for it, also among systemd's credentials.
     package let credential: String
     /// The forms in which it may be written, since people copy it from other files.
     package let form: Form
 
-    package init(key: String, variable: String, credential: String, form: Form) {
+    package init(_ title: String, key: String, variable: String, credential: String, form: Form) {
+        self.title = title
         self.key = key
         self.variable = variable
         self.credential = credential

@@ -54,7 +54,7 @@ package struct SettingList<Values: Sendable>: Sendable {
         for (setting, key) in zip(settings, keys) {
             var path = key.path.dropFirst(section.path.count)
             guard let name = path.popLast() else { continue }
-            setting.read(path.reduce(section) { $0.section($1) }, name, &values)
+            setting.read(section.section(at: path), name, &values)
         }
     }
 }

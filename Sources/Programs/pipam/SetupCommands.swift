@@ -1,9 +1,14 @@
 import ArgumentParser
+import ConfigurationFiles
 import Control
 import Glibc
 import GuardedFiles
+import NetBox
 import PipamAgent
+import Planning
+import ProviderDescriptors
 import TerminalText
+import ZonePublishing
 
 /// `pipam setup`
 struct Setup: AsyncParsableCommand {
@@ -59,8 +64,15 @@ struct SetupNetBox: AsyncParsableCommand {
     func run() async throws {
         try await failing {
             let administrator = try adminTokenFile.map(Self.token)
-            let verb = try NetBoxVerb(path: common.config, environment: common.environment)
-            let isDone = try await verb.run(
+            let loaded = try ConfigurationFile.load(
+                path: common.config, environment: common.environment)
+            let providers = loaded.configuration.providers.prepared(
+                cluster: .placeholder, interim: nil)
+            guard let settings = providers.of(NetBoxSettings.self).first else {
+                throw ProviderError(
+                    "nothing was done: \(loaded.path) has no [ipam.netbox] with url and token")
+            }
+            let isDone = try await NetBoxSetupDialog(settings).run(
                 administrator: administrator, say: { try StandardStreams.emit($0 + "\n") },
                 agrees: { yes || Terminal.agrees(to: "Create them?") })
             if !isDone { throw ExitCode.attention }

@@ -12,7 +12,7 @@ extension DynamicUpdateProvider {
     package func apply(
         _ chunk: [Plan<RecordSetKey, RecordSet>.Group], to zone: String, stamp: FencingStamp
     ) async throws(ProviderError) -> ChunkOutcome<RecordSetKey> {
-        let end = ContinuousClock.now + settings.writeDeadline
+        let end = ContinuousClock.now + settings.timeout
         await turn.begin()
         defer { turn.end() }
         let copy: ZoneCopy
@@ -55,7 +55,7 @@ extension DynamicUpdateProvider {
         trial.demandNothing(at: unused)
         for type in [key.type, .txt] { trial.remove(RecordSetKey(owner: unused, type: type)) }
         let request = RequestWriter(of: [trial], to: apex, id: .random(in: .min ... .max))
-        let code = try await client.connected(until: .now + settings.readDeadline) {
+        let code = try await client.connected(until: .now + settings.readTimeout) {
             conversation throws(ProviderError) in
             try await conversation.ask(request, for: .update(apex)).code
         }

@@ -14,7 +14,7 @@ extension DynamicUpdateProvider {
         await turn.begin()
         defer { turn.end() }
         let copy = try await refreshedCopy(
-            of: zone, by: .now + settings.readDeadline, isWhole: places == nil)
+            of: zone, by: .now + settings.readTimeout, isWhole: places == nil)
         if let stray = places?.first(where: { !$0.isAtOrBelow(copy.apex) }) {
             throw ProviderError("\(stray) is not in \(copy.apex)")
         }

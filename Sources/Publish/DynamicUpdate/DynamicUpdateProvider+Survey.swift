@@ -96,7 +96,7 @@ extension DynamicUpdateProvider {
         guard !open.isEmpty else { return [:] }
         let client = client
         let finder = finder
-        let (found, failed) = try await client.connected(until: .now + settings.readDeadline) {
+        let (found, failed) = try await client.connected(until: .now + settings.readTimeout) {
             conversation throws(ProviderError) -> (ZoneFinder, [DomainName: ProviderError]) in
             var finder = finder
             var failed: [DomainName: ProviderError] = [:]

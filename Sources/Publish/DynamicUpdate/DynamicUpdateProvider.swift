@@ -14,16 +14,18 @@ import Threads
 /// records that somebody else wrote since the copy was made are not overwritten.
 ///
 /// A server cannot check a `FencingStamp`. Instead, no request of `apply` lasts longer than
-/// `DynamicUpdateSettings.writeDeadline`, and the comparison fails for records that a newer leader
+/// `DynamicUpdateSettings.timeout`, and the comparison fails for records that a newer leader
 /// changed meanwhile.
-package actor DynamicUpdateProvider: Provider, ZoneProposing, ZoneObserver, ForeignChangeObserver {
+package actor DynamicUpdateProvider: Provider, ZoneProposing, ZoneObserver, ForeignChangeObserver,
+    WriteChecking
+{
     /// Entries are told apart by owner and type.
     package typealias Key = RecordSetKey
     /// Entries are whole record sets.
     package typealias Content = RecordSet
 
     /// The provider's name in settings and messages.
-    package nonisolated var name: String { ProviderName.dynamicUpdate }
+    package nonisolated var name: String { DynamicUpdateSettings.name }
     /// The size limit of a chunk: what fits into eight UPDATE messages.
     package nonisolated let chunkLimit = ChunkLimit(
         steps: 1_000, octets: 8 * UpdateQueue.maximumOctets)

@@ -14,7 +14,7 @@ package actor NetBoxProvider: IPAMProvider {
     private static let fewGuests = 30
 
     /// The provider's name in settings and messages.
-    package nonisolated let name = ProviderName.netBox
+    package nonisolated let name = NetBoxSettings.name
 
     private let settings: NetBoxSettings
     private let client: NetBoxClient

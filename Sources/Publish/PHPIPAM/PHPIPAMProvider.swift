@@ -14,7 +14,7 @@ package actor PHPIPAMProvider: IPAMProvider {
     private static let fewGuests = 30
 
     /// The provider's name in settings and messages.
-    package nonisolated let name = ProviderName.phpIPAM
+    package nonisolated let name = PHPIPAMSettings.name
 
     private let settings: PHPIPAMSettings
     private let client: PHPIPAMClient
@@ -43,7 +43,7 @@ package actor PHPIPAMProvider: IPAMProvider {
         guard request.only != [] else {
             // Checks only that the server answers and accepts the login.
             _ = try await client.send(.get, "sections/").list()
-            var plan = IPAMPlan<[PHPIPAMOperation]>(place: ProviderName.phpIPAM)
+            var plan = IPAMPlan<[PHPIPAMOperation]>(place: PHPIPAMSettings.name)
             plan.server = "phpIPAM"
             return plan
         }

@@ -1,10 +1,11 @@
 package import HTTPClient
 package import Inventory
+import ProviderDescriptors
 
 /// The settings for syncing guests' addresses to one phpIPAM.
-package struct PHPIPAMSettings: Sendable {
+package struct PHPIPAMSettings: Equatable, Sendable {
     /// How pipam logs in.
-    package enum Access: Sendable {
+    package enum Access: Equatable, Sendable {
         /// The code of an app with "SSL with App code token". It is sent as the token.
         case appCode(Secret)
         /// A user of phpIPAM, who gets a token for some hours.
@@ -17,10 +18,6 @@ package struct PHPIPAMSettings: Sendable {
     package var app: String
     /// How pipam logs in: with the app's code, or as a user.
     package var access: Access
-    /// Our cluster's id, as written in ownership marks.
-    package var cluster: ClusterID
-    /// The cluster id that we used before a backup was restored; its marks still count as ours.
-    package var interim: ClusterID?
     /// The sections whose subnets are used, by name; `nil` for all.
     package var sections: Set<String>?
     /// The networks whose claimed addresses are created at phpIPAM.
@@ -30,10 +27,17 @@ package struct PHPIPAMSettings: Sendable {
     /// Which TLS certificates of the server are trusted.
     package var trust = HTTPTrust()
     /// The timeout of a request. A new leader waits this long before it writes.
-    package var deadline: Duration = .seconds(60)
+    package var timeout: Duration = .seconds(60)
+
+    package var isAutomaticallyApproved = false
+    package var delay = Duration.seconds(5)
+    package var cluster: ClusterID
+    package var interim: ClusterID?
 
     /// Creates settings from the required values, with defaults for the rest.
-    package init(baseURL: String, app: String, access: Access, cluster: ClusterID) {
+    package init(
+        baseURL: String, app: String = "pipam", access: Access, cluster: ClusterID = .placeholder
+    ) {
         self.baseURL = baseURL
         self.app = app
         self.access = access

@@ -1,6 +1,6 @@
 import ForeignZones
 import HTTPClient
-import Inventory
+package import Inventory
 package import Planning
 import ProviderHTTP
 package import Records
@@ -15,7 +15,7 @@ extension PowerDNSProvider {
     package func apply(
         _ chunk: [Plan<RecordSetKey, RecordSet>.Group], to zone: String, stamp: FencingStamp
     ) async throws(ProviderError) -> ChunkOutcome<RecordSetKey> {
-        let end = ContinuousClock.now + settings.writeDeadline
+        let end = ContinuousClock.now + settings.timeout
         await turn.begin()
         defer { turn.end() }
         if let obstacle = try state(of: zone).obstacle { throw obstacle }
@@ -43,7 +43,9 @@ extension PowerDNSProvider {
 
     /// Throws unless the server lets pipam change a zone. Nothing changes: the PATCH removes a set
     /// that is not there, and then has a kind of change for which PowerDNS refuses all of it.
-    package func checkWriting(in zone: String) async throws(ProviderError) {
+    package func checkWriting(_ key: RecordSetKey, in apex: DomainName) async throws(ProviderError)
+    {
+        let zone = apex.description
         // A zone that is yet to be created cannot be tried.
         guard let path = zones[zone]?.path else { return }
         let name = "pipam-trial-\(UInt32.random(in: .min ... .max)).\(zone)"
@@ -54,7 +56,7 @@ extension PowerDNSProvider {
         }
         let response = try await client.demand(
             .patch, path, body: JSONValue.object(["rrsets": .array(sets)]).octets,
-            deadline: settings.readDeadline, tolerating: [400, 422])
+            deadline: settings.readTimeout, tolerating: [400, 422])
         try PatchQueue.checkBackend(of: zone, response)
     }
 

@@ -113,7 +113,7 @@ extension PowerDNSProvider {
         var found: [FoundSet] = []
         do {
             let answers = try await client.getAll(
-                searches.map(\.path), deadline: settings.readDeadline)
+                searches.map(\.path), deadline: settings.readTimeout)
             for (search, answer) in zip(searches, answers) {
                 let document = try PowerDNSClient.document(answer, call: "GET \(search.path)")
                 guard let sets = search.sets(in: document) else { return nil }
@@ -158,7 +158,7 @@ extension PowerDNSProvider {
         let paths = names.map {
             "\(path)?include_disabled=true&rrset_name=\("\($0)".percentEncoded(keeping: "="))"
         }
-        let answers = try await client.getAll(paths, deadline: settings.readDeadline)
+        let answers = try await client.getAll(paths, deadline: settings.readTimeout)
         for (name, (path, answer)) in zip(names, zip(paths, answers)) {
             try contents.add(answer, call: "GET \(path)", cuts: &cuts, only: name)
         }
@@ -167,7 +167,7 @@ extension PowerDNSProvider {
     private func readAll(
         of path: String, _ contents: inout ZoneContents, _ cuts: inout Cuts
     ) async throws(ProviderError) {
-        let answer = try await client.getOctets(path, deadline: settings.readDeadline)
+        let answer = try await client.getOctets(path, deadline: settings.readTimeout)
         contents = ZoneContents(cluster: settings.cluster, interim: settings.interim)
         cuts = Cuts(apex: cuts.apex, now: .now)
         try contents.add(answer, call: "GET \(path)", cuts: &cuts, only: nil)

@@ -16,7 +16,7 @@ extension PowerDNSProvider {
         survey.server = traits.name
         let document: JSONValue
         do {
-            document = try await client.get("/zones?dnssec=false", deadline: settings.readDeadline)
+            document = try await client.get("/zones?dnssec=false", deadline: settings.readTimeout)
         } catch {
             // The key may be one that the server gets later.
             if traits.isHidden { server = nil }
@@ -53,7 +53,7 @@ extension PowerDNSProvider {
         if let server, !server.isOld(now: .now) { return server }
         // A key for single zones may not read this. A wrong one fails at the list of zones.
         let response = try await client.demand(
-            .get, "", deadline: settings.readDeadline, tolerating: [401, 403])
+            .get, "", deadline: settings.readTimeout, tolerating: [401, 403])
         guard response.isSuccess else {
             let traits = ServerTraits(version: nil, now: .now)
             server = traits
@@ -100,7 +100,7 @@ extension PowerDNSProvider {
         let now = ContinuousClock.now
         let old = names.filter { zones["\($0)"]?.hasOldDetails(now: now) ?? false }
         let paths = old.map { name in (zones["\(name)"]?.path ?? "") + "?rrsets=false" }
-        let answers = try await client.getAll(paths, deadline: settings.readDeadline)
+        let answers = try await client.getAll(paths, deadline: settings.readTimeout)
         for (name, (path, answer)) in zip(old, zip(paths, answers)) {
             let details = ZoneDetails(try PowerDNSClient.document(answer, call: "GET \(path)"))
             zones["\(name)"]?.details = details
@@ -128,7 +128,7 @@ extension PowerDNSProvider {
             return
         }
         let metadata = try ZoneMetadata(
-            try await client.get("\(path)/metadata", deadline: settings.readDeadline), of: path)
+            try await client.get("\(path)/metadata", deadline: settings.readTimeout), of: path)
         guard metadata.isPresigned else { return }
         zones["\(name)"]?.obstacle = ProviderError(
             .permanent,

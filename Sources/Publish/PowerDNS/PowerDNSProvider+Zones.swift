@@ -50,12 +50,12 @@ extension PowerDNSProvider {
         if state.needsRectifying {
             if try await !rectifiesItself(state, at: path) {
                 _ = try await client.demand(
-                    .put, "\(path)/rectify", deadline: settings.readDeadline)
+                    .put, "\(path)/rectify", deadline: settings.readTimeout)
             }
             zones[zone]?.needsRectifying = false
         }
         if state.zone?.notifies == true {
-            _ = try await client.demand(.put, "\(path)/notify", deadline: settings.readDeadline)
+            _ = try await client.demand(.put, "\(path)/notify", deadline: settings.readTimeout)
         }
     }
 
@@ -66,7 +66,7 @@ extension PowerDNSProvider {
     ) async throws(ProviderError) -> Bool {
         if state.details?.rectifies == true { return true }
         let metadata = try ZoneMetadata(
-            try await client.get("\(path)/metadata", deadline: settings.readDeadline), of: path)
+            try await client.get("\(path)/metadata", deadline: settings.readTimeout), of: path)
         if let rectifies = metadata.rectifies { return rectifies }
         return await rectifiesByDefault()
     }
@@ -75,7 +75,7 @@ extension PowerDNSProvider {
     private func rectifiesByDefault() async -> Bool {
         if let known = server?.rectifiesByDefault { return known }
         // Rectifying once too often costs some time, and once too few hides names.
-        let document = try? await client.get("/config", deadline: settings.readDeadline)
+        let document = try? await client.get("/config", deadline: settings.readTimeout)
         let setting = document?.elements?.first { $0["name"]?.text == "default-api-rectify" }
         guard let value = setting?["value"]?.text else { return false }
         // PowerDNS reads any other value as yes.
@@ -109,7 +109,7 @@ extension PowerDNSProvider {
         let name = zone.percentEncoded(keeping: "=")
         let document = try await client.get(
             "\(path)?rrset_name=\(name)&rrset_type=SOA",
-            deadline: max(.milliseconds(1), min(end - .now, settings.readDeadline)))
+            deadline: max(.milliseconds(1), min(end - .now, settings.readTimeout)))
         let set = document["rrsets"]?.elements?.first {
             $0["type"]?.text == "SOA" && $0["name"]?.text == zone
         }
@@ -148,7 +148,7 @@ extension PowerDNSProvider {
     ) async throws(ProviderError) -> ZoneDetails {
         if let known = try state(of: zone).details { return known }
         let details = ZoneDetails(
-            try await client.get("\(path)?rrsets=false", deadline: settings.readDeadline))
+            try await client.get("\(path)?rrsets=false", deadline: settings.readTimeout))
         zones[zone]?.details = details
         return details
     }

@@ -10,10 +10,10 @@ import Threads
 /// A record set is ours if it bears our mark, in a comment or beside it (`Mark`); everything else
 /// is read and left alone. One PATCH is one transaction of the server, so a chunk is one PATCH, or
 /// several where the server would not accept it whole. PowerDNS cannot check a `FencingStamp`.
-/// Instead, no request of `apply` lasts longer than `PowerDNSSettings.writeDeadline` from the call,
+/// Instead, no request of `apply` lasts longer than `PowerDNSSettings.timeout` from the call,
 /// the wait for earlier writes included.
 package actor PowerDNSProvider: Provider, ZoneProposing, ZoneObserver, ForeignChangeObserver,
-    DisabledSetListing
+    DisabledSetListing, WriteChecking
 {
     /// Entries are told apart by owner and type.
     package typealias Key = RecordSetKey
@@ -21,7 +21,7 @@ package actor PowerDNSProvider: Provider, ZoneProposing, ZoneObserver, ForeignCh
     package typealias Content = RecordSet
 
     /// The provider's name in settings and messages.
-    package nonisolated let name = ProviderName.powerDNS
+    package nonisolated let name = PowerDNSSettings.name
     /// The size limit of a chunk: what fits into one PATCH.
     package nonisolated let chunkLimit = ChunkLimit(
         steps: PatchQueue.maximumSets, octets: PatchQueue.maximumOctets)

@@ -1,18 +1,16 @@
 package import HTTPClient
 package import Inventory
+package import ProviderDescriptors
 
 /// The settings for publishing to one PowerDNS server through its API.
-package struct PowerDNSSettings: Sendable {
+package struct PowerDNSSettings: Equatable, Sendable {
     /// The API's URL without a path, such as `http://host:8081`: `dns.powerdns.url`.
     package var baseURL: String
     /// The key that authenticates requests to the API.
     package var apiKey: Secret
-    /// Our cluster's id, as written in ownership marks.
-    package var cluster: ClusterID
-    /// The cluster id that we used before a backup was restored; its marks still count as ours.
-    package var interim: ClusterID?
     /// The zones that the operator listed, `dns.zones`: forward names go into these only.
     package var zones: [DomainName]
+    package var selection: ZoneSelection?
     /// Which TLS certificates of the server are trusted.
     package var trust = HTTPTrust()
     /// The id of the server behind the API. Default "localhost", which is the only one that an
@@ -28,12 +26,19 @@ package struct PowerDNSSettings: Sendable {
     package var nameservers: [DomainName] = []
     /// How long one call of `apply` may go on writing. A new leader waits this long before it
     /// writes, so it must lie below the election timeout. Default 4 s.
-    package var writeDeadline: Duration = .seconds(4)
+    package var timeout: Duration = .seconds(4)
     /// The timeout of a read request. Default 30 s.
-    package var readDeadline: Duration = .seconds(30)
+    package var readTimeout: Duration = .seconds(30)
+
+    package var isAutomaticallyApproved = false
+    package var delay = Duration.seconds(5)
+    package var cluster: ClusterID
+    package var interim: ClusterID?
 
     /// Creates settings from the required values, with defaults for the rest.
-    package init(baseURL: String, apiKey: Secret, cluster: ClusterID, zones: [DomainName]) {
+    package init(
+        baseURL: String, apiKey: Secret, cluster: ClusterID = .placeholder, zones: [DomainName]
+    ) {
         self.baseURL = baseURL
         self.apiKey = apiKey
         self.cluster = cluster

@@ -16,7 +16,7 @@ extension WebhookProvider {
     package func apply(
         _ chunk: [Plan<RecordSetKey, RecordSet>.Group], to zone: String, stamp: FencingStamp
     ) async throws(ProviderError) -> ChunkOutcome<RecordSetKey> {
-        let end = ContinuousClock.now + settings.writeDeadline
+        let end = ContinuousClock.now + settings.timeout
         await turn.begin()
         defer { turn.end() }
         let records = try await records(of: zone)
@@ -59,7 +59,7 @@ extension WebhookProvider {
         guard end <= .now else { return }
         throw ProviderError(
             .transient,
-            reason: "\(settings.place) takes longer than \(settings.writeDeadline) to list its "
+            reason: "\(settings.place) takes longer than \(settings.timeout) to list its "
                 + "records, which leaves no time to write",
             remedy: "raise dns.\(name).timeout, or have the provider's domain filter leave out "
                 + "zones that are not for pipam")
@@ -79,7 +79,7 @@ extension WebhookProvider {
             return Endpoint(set, providerSpecific: old)
         }
         guard !chosen.isEmpty else { return endpoints }
-        for endpoint in try await client.adjusted(chosen, deadline: settings.readDeadline) {
+        for endpoint in try await client.adjusted(chosen, deadline: settings.readTimeout) {
             endpoints[endpoint.key] = endpoint
         }
         return endpoints

@@ -41,7 +41,7 @@ extension WebhookProvider {
                 probing = nil
                 done.send()
             }
-            await done.wait(until: .now + settings.probePatience)
+            await done.wait(until: .now + settings.probeTimeout)
         }
         guard let listing, let failure = listing.failure, !listing.isDoubtful else { return }
         // A host that does not lead probes only when it is asked, perhaps days later.

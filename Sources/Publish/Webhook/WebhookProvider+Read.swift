@@ -17,7 +17,7 @@ extension WebhookProvider {
         _ keys: some Sequence<RecordSetKey> & Sendable
     ) async throws(ProviderError) -> Survey<RecordSetKey> {
         let filter = DomainFilter(
-            try await client.document(.get, "/", deadline: settings.readDeadline))
+            try await client.document(.get, "/", deadline: settings.readTimeout))
         var survey = Survey<RecordSetKey>()
         survey.server = "external-dns webhook at \(settings.baseURL)"
         for zone in client.zones {
@@ -77,7 +77,7 @@ extension WebhookProvider {
     /// Asks `/adjustendpoints` how the provider would store the sets, and caches the answers.
     private func adjust(_ sets: [RecordSet]) async throws(ProviderError) {
         let endpoints = try await client.adjusted(
-            sets.map { Endpoint($0) }, deadline: settings.readDeadline)
+            sets.map { Endpoint($0) }, deadline: settings.readTimeout)
         let known = Dictionary(
             endpoints.map { ($0.key, $0) }, uniquingKeysWith: { first, _ in first })
         for set in sets {
@@ -151,7 +151,7 @@ extension WebhookClient {
 
     /// What the provider has in all zones.
     func endpoints(_ settings: WebhookSettings) async throws(ProviderError) -> [Endpoint] {
-        try await list(.get, "/records", nil, deadline: settings.readDeadline)
+        try await list(.get, "/records", nil, deadline: settings.readTimeout)
     }
 
     /// What the provider has in a zone.

@@ -29,7 +29,7 @@ extension WebhookProvider {
     }
 
     private func rewriteMarks(in zone: String, stamp: FencingStamp) async throws(ProviderError) {
-        let end = ContinuousClock.now + settings.writeDeadline
+        let end = ContinuousClock.now + settings.timeout
         await turn.begin()
         defer { turn.end() }
         let records = try await records(of: zone)
@@ -50,7 +50,7 @@ extension WebhookProvider {
         for start in stride(from: 0, to: changes.count, by: chunkLimit.steps) {
             _ = try await sender.send(Array(changes.dropFirst(start).prefix(chunkLimit.steps)))
             // A portion that the deadline breaks off may leave a set without its mark.
-            if end - .now < settings.writeDeadline / 2 { break }
+            if end - .now < settings.timeout / 2 { break }
         }
         recordCompleted(in: zone, sender.records, kept: await store.marks())
     }

@@ -14,7 +14,7 @@ import Threads
 /// when something breaks off in between; and a write counts only after it was read back.
 ///
 /// A provider cannot check a `FencingStamp`. Instead, nothing is sent later than
-/// `WebhookSettings.writeDeadline` after the call of `apply`.
+/// `WebhookSettings.timeout` after the call of `apply`.
 package actor WebhookProvider: Provider, ZoneListing, ForeignChangeObserver, MarkSettling {
     /// Entries are told apart by owner and type.
     package typealias Key = RecordSetKey

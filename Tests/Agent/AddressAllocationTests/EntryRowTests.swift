@@ -220,7 +220,7 @@ import Threads
     @Test func theStateKnowsTheNamesOfAnAddress() async throws {
         var settings = try cluster.settings()
         settings.reverseNetworks = [try #require(CIDR("10.0.0.0/16"))]
-        settings.ipamServers[ProviderName.phpIPAM] = ProviderSettings(address: "https://ipam")
+        settings.ipamServers["phpipam"] = ProviderSettings(address: "https://ipam")
         try await submit(.configure(settings))
         try await submit(.reportGuests([try cluster.report(101, "shop", ["10.0.0.1/24"])]))
         try await claim("printer", at: 5)

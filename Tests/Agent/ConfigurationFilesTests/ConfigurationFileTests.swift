@@ -1,5 +1,6 @@
 import Foundation
 import Inventory
+import ProviderDescriptors
 import Testing
 
 @testable import ConfigurationFiles
@@ -138,7 +139,7 @@ import Testing
             configuration("\(inline)\n\(section).\(key)_file = \"file\""), to: "b.toml")
         let unit = ["CREDENTIALS_DIRECTORY": directory + "/credentials"]
         func origin(_ path: String, _ environment: [String: String]) throws -> SecretOrigin? {
-            try load(path, environment).configuration.secret(ofProvider: provider)?.origin
+            try load(path, environment).configuration.providers[provider]?.secretOrigin
         }
         let host = LocalHost.name()
         #expect(try origin(own, [:]) == .setting("\(section).\(key)", path: own, host: host))

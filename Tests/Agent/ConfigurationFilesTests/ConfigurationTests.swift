@@ -1,7 +1,11 @@
 import ConfigurationFiles
 import Documents
 import Inventory
+import PowerDNS
+import SettingsSchema
 import Testing
+
+@testable import AgentTestSupport
 
 /// What every configuration of these tests has: the required keys.
 private let required = """
@@ -61,8 +65,8 @@ private let required = """
         #expect(configuration.zones.apexes == [domain])
         #expect(configuration.mappings.map(\.domain) == [domain])
         #expect(configuration.mappings.first?.networks.map(\.description) == ["10.0.0.0/8"])
-        #expect(configuration.powerDNS?.url == "http://pdns:8081")
-        #expect(configuration.powerDNS?.key?.exposed == "key")
+        #expect(configuration.powerDNS?.baseURL == "http://pdns:8081")
+        #expect(configuration.powerDNS?.apiKey.exposed == "key")
         #expect(configuration.powerDNS?.isAutomaticallyApproved == false)
         #expect(loaded.warnings.map(\.key) == ["dns.powerdns.url"])
     }

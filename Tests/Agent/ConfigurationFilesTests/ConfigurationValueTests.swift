@@ -2,6 +2,7 @@ import ConfigurationFiles
 import DNSWire
 import Documents
 import Inventory
+import SettingsSchema
 import Testing
 
 @testable import AgentTestSupport

@@ -1,3 +1,4 @@
+import DynamicUpdate
 import Inventory
 import Testing
 
@@ -30,13 +31,17 @@ import Testing
             timeout = 3
             delay = 0
             """
-        var expected = Configuration.DynamicUpdate(host: "2001:db8::53")
+        let loaded = try sample.load(text)
+        let key = try #require(loaded.configuration.nameserver.transfer.keys.first)
+        var expected = DynamicUpdateSettings(
+            host: "2001:db8::53", zones: [try #require(DomainName("example.com"))])
         expected.port = 5_353
-        expected.key = DomainName("pipam.example")
+        expected.keyName = DomainName("pipam.example")
+        expected.key = key.signingKey
+        expected.keyOrigin = key.secret.origin
         expected.isAutomaticallyApproved = true
         expected.timeout = .seconds(3)
         expected.delay = .zero
-        let loaded = try sample.load(text)
         #expect(loaded.configuration.dynamicUpdate == expected)
         #expect(loaded.warnings.isEmpty)
     }

@@ -1,4 +1,6 @@
+import HTTPClient
 import Inventory
+import NetBox
 import Testing
 
 @testable import AgentTestSupport
@@ -28,13 +30,14 @@ import Testing
             delay = 0
             claim_networks = ["10.0.5.7/24", "2001:db8::/64"]
             """
-        var expected = Configuration.NetBox(
-            url: "https://tools.example.com/netbox", token: try #require(Secret("very-secret")))
-        expected.cluster = "pve1"
-        expected.fields = ["status", "vcpus"]
-        expected.defaults = ["tenant": "sales", "cost_centre": "4=2"]
-        expected.trust.caFile = "ca.pem"
-        expected.trust.fingerprint = [UInt8](repeating: 0xAB, count: 32)
+        var expected = NetBoxSettings(
+            baseURL: "https://tools.example.com/netbox", token: try #require(Secret("very-secret")))
+        expected.clusterName = "pve1"
+        expected.fields = [.status, .vcpus]
+        expected.defaults = NetBoxDefaults(["tenant": "sales", "cost_centre": "4=2"])
+        expected.trust = HTTPTrust(
+            caFile: "ca.pem", includesSystemRoots: false,
+            fingerprints: [String(repeating: "ab", count: 32)], needsBoth: true)
         expected.isAutomaticallyApproved = true
         expected.timeout = .seconds(30)
         expected.delay = .zero
@@ -57,7 +60,7 @@ import Testing
             cluster = "homelab"
             """
         let loaded = try sample.load(text)
-        #expect(loaded.configuration.netBox?.cluster == "homelab" && loaded.warnings.isEmpty)
+        #expect(loaded.configuration.netBox?.clusterName == "homelab" && loaded.warnings.isEmpty)
         #expect(loaded.configuration.netBox?.isAutomaticallyApproved == false)
     }
 

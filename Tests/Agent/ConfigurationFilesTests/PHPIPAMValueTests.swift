@@ -1,4 +1,6 @@
+import HTTPClient
 import Inventory
+import PHPIPAM
 import Testing
 
 @testable import AgentTestSupport
@@ -27,12 +29,13 @@ import Testing
             claim_networks = ["10.0.5.7/24"]
             """
         let password = try #require(Secret("very-secret"))
-        var expected = Configuration.PHPIPAM(
-            url: "https://tools.example.com/phpipam", access: .user("pipam", password: password))
+        var expected = PHPIPAMSettings(
+            baseURL: "https://tools.example.com/phpipam", access: .user("pipam", password: password)
+        )
         expected.app = "pve"
         expected.sections = ["Labs", "Servers"]
-        expected.fields = ["hostname", "mac"]
-        expected.trust.caFile = "ca.pem"
+        expected.fields = [.hostname, .mac]
+        expected.trust = HTTPTrust(caFile: "ca.pem", includesSystemRoots: false)
         expected.isAutomaticallyApproved = true
         expected.timeout = .seconds(30)
         expected.delay = .zero

@@ -1,4 +1,6 @@
+import HTTPClient
 import Inventory
+import PowerDNS
 import Testing
 
 @testable import AgentTestSupport
@@ -30,11 +32,13 @@ import Testing
             timeout = 3
             delay = 0
             """
-        var expected = Configuration.PowerDNS(
-            url: "https://pdns.example.com:8443", key: Secret("very-secret"))
-        expected.serverID = "other"
-        expected.trust.caFile = "ca.pem"
-        expected.trust.fingerprint = [UInt8](repeating: 0xAB, count: 32)
+        var expected = PowerDNSSettings(
+            baseURL: "https://pdns.example.com:8443", apiKey: try #require(Secret("very-secret")),
+            zones: [try #require(DomainName("example.com"))])
+        expected.server = "other"
+        expected.trust = HTTPTrust(
+            caFile: "ca.pem", includesSystemRoots: false,
+            fingerprints: [String(repeating: "ab", count: 32)], needsBoth: true)
         expected.isAutomaticallyApproved = true
         expected.createsZones = true
         expected.timeout = .seconds(3)
@@ -47,7 +51,7 @@ import Testing
     /// The Go program of the same name needs `dns.provider`; here the section is enough.
     @Test func theSectionIsEnough() throws {
         let loaded = try sample.load(Self.local + Self.key)
-        #expect(loaded.configuration.powerDNS?.url == "http://127.0.0.1:8081")
+        #expect(loaded.configuration.powerDNS?.baseURL == "http://127.0.0.1:8081")
         #expect(loaded.warnings.isEmpty)
         let both = try sample.load("dns.provider = \"PowerDNS\"\n" + Self.local + Self.key)
         #expect(both.configuration == loaded.configuration)
@@ -57,7 +61,7 @@ import Testing
         let environment = ["PIPAM_POWERDNS_API_KEY": "from-environment"]
         for text in [Self.local, Self.local + Self.key] {
             let loaded = try sample.load(text, environment: environment)
-            #expect(loaded.configuration.powerDNS?.key?.exposed == "from-environment")
+            #expect(loaded.configuration.powerDNS?.apiKey.exposed == "from-environment")
         }
     }
 

@@ -3,6 +3,8 @@ import DNSWire
 import Documents
 import GuardedFiles
 import Inventory
+import NetBox
+import PowerDNS
 import Testing
 
 @testable import AgentTestSupport
@@ -360,7 +362,7 @@ import Testing
             let loaded = try sample.load(
                 "dns.powerdns.url = \"http://127.0.0.1:8081\"",
                 environment: ["PIPAM_POWERDNS_API_KEY": text])
-            #expect(loaded.configuration.powerDNS?.key?.exposed == "changeme", "\(text)")
+            #expect(loaded.configuration.powerDNS?.apiKey.exposed == "changeme", "\(text)")
         }
     }
 }

@@ -1,4 +1,5 @@
 import ConfigurationFiles
+import PowerDNS
 import Testing
 
 @testable import AgentTestSupport
@@ -77,7 +78,7 @@ import Testing
         #expect(!saved.text.contains(Self.secret))
         #expect(saved.secrets.map(\.fileName) == ["powerdns-api-key"])
         let again = try load(own: "[dns.powerdns]\n" + key, shared: saved.text)
-        #expect(again.configuration.powerDNS?.url == "http://127.0.0.1:8081")
+        #expect(again.configuration.powerDNS?.baseURL == "http://127.0.0.1:8081")
         #expect(again.configuration.powerDNS?.delay == .seconds(more.isEmpty ? 5 : 1))
         #expect(saved.hasSameValues(as: SavedSettings(again)))
         #expect(!saved.hasSameValues(as: SavedSettings(try load(own: Self.mapping))))

@@ -8,6 +8,7 @@ import HTTPClient
 import Inventory
 import Planning
 import PowerDNS
+import ProviderDescriptors
 import StateStorage
 import Testing
 
@@ -29,6 +30,12 @@ import Testing
         return try ConfigurationFile.decode(
             Array((required + text).utf8), format: .toml, path: "config.toml"
         ).configuration
+    }
+
+    private func prepared<Kind: ProviderDescriptor>(_ kind: Kind.Type, _ all: Configuration)
+        -> Kind?
+    {
+        all.providers.prepared(cluster: cluster, interim: nil).of(kind).first
     }
 
     private let server = """
@@ -65,32 +72,23 @@ import Testing
     // MARK: PowerDNS
 
     @Test func withoutAServerThereAreNoSettings() throws {
-        #expect(PowerDNSSettings(try configuration(""), cluster: cluster) == nil)
+        #expect(prepared(PowerDNSSettings.self, try configuration("")) == nil)
     }
 
-    @Test func theDefaultsOfBothSidesAgree() throws {
+    @Test func urlAndKeyLeaveTheDefaults() throws {
         let settings = try #require(
-            PowerDNSSettings(try configuration(server), cluster: cluster))
+            prepared(PowerDNSSettings.self, try configuration(server)))
         let zones = [try name("example.com"), try name("example.net")]
         let expected = PowerDNSSettings(
             baseURL: "http://127.0.0.1:8081", apiKey: try #require(Secret("key")),
             cluster: cluster, zones: zones)
-        #expect(settings.baseURL == expected.baseURL)
-        #expect(settings.apiKey == expected.apiKey)
-        #expect(settings.cluster == cluster)
-        #expect(settings.zones == zones)
-        #expect(settings.trust == expected.trust)
-        #expect(settings.server == expected.server)
-        #expect(settings.forcesRegistry == expected.forcesRegistry)
-        #expect(settings.createsZones == expected.createsZones)
-        #expect(settings.nameservers.isEmpty)
-        #expect(settings.writeDeadline == expected.writeDeadline)
-        #expect(settings.readDeadline == expected.readDeadline)
+        #expect(settings == expected)
     }
 
     @Test func everythingElseArrives() throws {
         let settings = try #require(
-            PowerDNSSettings(
+            prepared(
+                PowerDNSSettings.self,
                 try configuration(
                     server + """
                         dns.powerdns.server_id = "other"
@@ -98,10 +96,10 @@ import Testing
                         dns.powerdns.timeout = 3
                         dns.name_servers.ns1 = ["192.0.2.1"]
                         dns.name_servers."ns.example.org" = []
-                        """), cluster: cluster))
+                        """)))
         #expect(settings.server == "other")
         #expect(settings.createsZones)
-        #expect(settings.writeDeadline == .seconds(3))
+        #expect(settings.timeout == .seconds(3))
         #expect(
             Set(settings.nameservers) == [try name("ns1.example.com"), try name("ns.example.org")])
     }
@@ -113,7 +111,7 @@ import Testing
             \(text)
             """
         return try #require(
-            PowerDNSSettings(try configuration(text), cluster: cluster)
+            prepared(PowerDNSSettings.self, try configuration(text))
         ).trust
     }
 
@@ -129,6 +127,9 @@ import Testing
                 == HTTPTrust(includesSystemRoots: false, fingerprints: [pin]))
         #expect(
             try trust("dns.powerdns.insecure = true") == HTTPTrust(acceptsAnyServer: true))
+        #expect(
+            try trust("dns.powerdns.insecure = true\ndns.powerdns.ca_file = \"/none.pem\"")
+                == HTTPTrust(acceptsAnyServer: true))
     }
 
     // MARK: Dynamic updates
@@ -142,15 +143,15 @@ import Testing
         """
 
     @Test func aServerOfDynamicUpdatesArrives() throws {
-        #expect(DynamicUpdateSettings(try configuration(""), cluster: cluster) == nil)
+        #expect(prepared(DynamicUpdateSettings.self, try configuration("")) == nil)
         let configuration = try configuration(updated + "dns.rfc2136.timeout = 7")
-        let settings = try #require(DynamicUpdateSettings(configuration, cluster: cluster))
+        let settings = try #require(prepared(DynamicUpdateSettings.self, configuration))
         #expect(settings.host == "192.0.2.53" && settings.port == 53)
         #expect(settings.cluster == cluster)
         #expect(settings.zones == [try name("example.com"), try name("example.net")])
         #expect(settings.key?.name == (try name("k.example")).wire)
         #expect(settings.key?.algorithm == .sha512)
-        #expect(settings.writeDeadline == .seconds(7))
+        #expect(settings.timeout == .seconds(7))
         let address = ProviderSettings(
             isAutomaticallyApproved: false, address: "192.0.2.53:53", getsAddedZones: false)
         #expect(ClusterSettings(configuration).providers == ["rfc2136": address])

@@ -84,8 +84,8 @@ import Testing
         request: String
     ) async throws {
         let relayed = try await RelayedRig {
-            $0.writeDeadline = .milliseconds(1_500)
-            $0.readDeadline = .milliseconds(1_500)
+            $0.timeout = .milliseconds(1_500)
+            $0.readTimeout = .milliseconds(1_500)
         }
         let rig = relayed.rig
         let before = try rig.plainRecords()
@@ -103,7 +103,7 @@ import Testing
     @Test(arguments: RoundTripTests.kinds) func anUpdateWhoseAnswerIsLostIsFoundDone(
         kind: UpdateServer.Kind
     ) async throws {
-        let relayed = try await RelayedRig(kind) { $0.writeDeadline = .seconds(2) }
+        let relayed = try await RelayedRig(kind) { $0.timeout = .seconds(2) }
         let rig = relayed.rig
         let before = try rig.plainRecords()
         let desired = try Self.desired()

@@ -38,7 +38,7 @@ struct UpdateRig {
         settings.port = server.port
         settings.key = SharedKey.key()
         // A machine that is busy with other tests must not end a write halfway.
-        settings.writeDeadline = .seconds(300)
+        settings.timeout = .seconds(300)
         adjust(&settings)
         return DynamicUpdateProvider(settings)
     }

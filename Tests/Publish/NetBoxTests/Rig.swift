@@ -49,8 +49,8 @@ struct Rig {
         var settings = NetBoxSettings(
             baseURL: url, token: try #require(Secret(token)), cluster: cluster,
             clusterName: "test \(cluster.description.prefix(8))")
-        settings.writeDeadline = .seconds(300)
-        settings.readDeadline = .seconds(300)
+        settings.fields = Set(NetBoxField.Choice.allCases)
+        settings.timeout = .seconds(300)
         self.settings = settings
         client = try NetBoxClient(settings)
         network = .random(in: 0..<65_536)

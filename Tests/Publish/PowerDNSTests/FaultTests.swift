@@ -19,7 +19,7 @@ import Testing
         "\"kind\": \"no_comments\"", "\"kind\": \"limit\", \"octets\": 30000",
     ])
     func everyFaultIsSurvived(fault: String) async throws {
-        let rig = try await Rig { $0.writeDeadline = .seconds(1) }
+        let rig = try await Rig { $0.timeout = .seconds(1) }
         var desired = try Sample.hosts(200)
         try await rig.cycle(desired)
         for number in 0..<100 {
@@ -165,7 +165,7 @@ import Testing
     }
 
     @Test func writersWaitForEachOther() async throws {
-        let rig = try await Rig { $0.writeDeadline = .seconds(60) }
+        let rig = try await Rig { $0.timeout = .seconds(60) }
         let desired = try Sample.hosts(40)
         _ = try await rig.provider.survey(desired.map(\.key))
         try await withThrowingTaskGroup(of: ChunkOutcome<RecordSetKey>.self) { group in
@@ -181,7 +181,7 @@ import Testing
     }
 
     @Test func aWriteIsOverByItsDeadline() async throws {
-        let rig = try await Rig { $0.writeDeadline = .milliseconds(500) }
+        let rig = try await Rig { $0.timeout = .milliseconds(500) }
         let desired = try Sample.hosts(1)
         _ = try await rig.provider.survey(desired.map(\.key))
         _ = try await rig.provider.read("example.net.", places: nil)

@@ -49,7 +49,7 @@ struct Rig {
             baseURL: server.url, apiKey: try #require(Secret(server.key)), cluster: cluster,
             zones: try zones.map(Sample.name))
         // Long enough for a machine that is busy with other tests.
-        settings.writeDeadline = .seconds(60)
+        settings.timeout = .seconds(60)
         adjust(&settings)
         return try PowerDNSProvider(settings)
     }

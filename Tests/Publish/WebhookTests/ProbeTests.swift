@@ -55,7 +55,7 @@ import Testing
     @Test func aSlowListCountsForALaterSurvey() async throws {
         let rig = try await WebhookRig("{\"expired\": true}")
         var settings = await rig.provider.settings
-        settings.probePatience = .zero
+        settings.probeTimeout = .zero
         settings.retryDelays = [.seconds(1)]
         let provider = try WebhookProvider(settings, store: rig.marks)
         _ = try await provider.survey([RecordSetKey]())
@@ -66,7 +66,7 @@ import Testing
     @Test func anOldFailureDoesNotCountWhileASlowProbeIsUnderWay() async throws {
         let rig = try await WebhookRig("{\"expired\": true}")
         var settings = await rig.provider.settings
-        settings.probePatience = .zero
+        settings.probeTimeout = .zero
         let provider = try WebhookProvider(settings, store: rig.marks) { rig.clock.seconds }
         await provider.recordListing(failure: ProviderError("the token has expired"))
         await #expect(throws: ProviderError.self) { try await provider.survey([RecordSetKey]()) }

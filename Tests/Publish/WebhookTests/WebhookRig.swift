@@ -1,3 +1,4 @@
+import ForeignZones
 import HTTPClient
 import Inventory
 import Planning
@@ -48,9 +49,9 @@ struct WebhookRig {
             name: "webhook.test", baseURL: try server.text("url"), cluster: cluster,
             zones: [try #require(DomainName(zone))] + zones)
         settings.retryDelays = [.milliseconds(1), .milliseconds(1), .milliseconds(1)]
-        settings.writeDeadline = deadline
+        settings.timeout = deadline
         settings.interim = interim
-        settings.probePatience = .seconds(60)
+        settings.probeTimeout = .seconds(60)
         return try WebhookProvider(settings, store: marks) { clock.seconds }
     }
 

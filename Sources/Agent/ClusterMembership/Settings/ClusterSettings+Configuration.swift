@@ -2,6 +2,7 @@ package import ClusterState
 package import ConfigurationFiles
 import Inventory
 import Planning
+import ProviderDescriptors
 import Zones
 
 extension ClusterSettings {
@@ -35,32 +36,17 @@ extension ClusterSettings {
 
     private mutating func addProviders(of configuration: Configuration) {
         let isOpen = !configuration.zones.areListed
-        if let powerDNS = configuration.powerDNS {
-            providers[ProviderName.powerDNS] = ProviderSettings(
-                isAutomaticallyApproved: powerDNS.isAutomaticallyApproved, address: powerDNS.url,
-                view: powerDNS.view.map { ProviderView($0, hasNameServers: true) },
-                getsAddedZones: isOpen && powerDNS.view?.zones.isEmpty ?? true)
+        for provider in configuration.providers.dns {
+            let hasNameServers = type(of: provider).getsNameServers
+            providers[provider.name] = ProviderSettings(
+                isAutomaticallyApproved: provider.isAutomaticallyApproved,
+                address: provider.address,
+                view: provider.selection.map { ProviderView($0, hasNameServers: hasNameServers) },
+                getsAddedZones: isOpen && !provider.listsZones)
         }
-        if let server = configuration.dynamicUpdate {
-            providers[ProviderName.dynamicUpdate] = ProviderSettings(
-                isAutomaticallyApproved: server.isAutomaticallyApproved,
-                address: Endpoint.text(host: server.host, port: server.port),
-                view: server.view.map { ProviderView($0, hasNameServers: true) },
-                getsAddedZones: isOpen && server.view?.zones.isEmpty ?? true)
-        }
-        for webhook in configuration.webhooks {
-            providers[webhook.providerName] = ProviderSettings(
-                isAutomaticallyApproved: webhook.isAutomaticallyApproved, address: webhook.url,
-                view: ProviderView(webhook.view), getsAddedZones: isOpen && !webhook.listsZones)
-        }
-
-        if let server = configuration.netBox {
-            ipamServers[ProviderName.netBox] = ProviderSettings(
-                isAutomaticallyApproved: server.isAutomaticallyApproved, address: server.url)
-        }
-        if let server = configuration.phpIPAM {
-            ipamServers[ProviderName.phpIPAM] = ProviderSettings(
-                isAutomaticallyApproved: server.isAutomaticallyApproved, address: server.url)
+        for server in configuration.providers.ipam {
+            ipamServers[server.name] = ProviderSettings(
+                isAutomaticallyApproved: server.isAutomaticallyApproved, address: server.address)
         }
     }
 }
@@ -94,5 +80,16 @@ extension ZoneSettings {
             zones.apexes.first.flatMap { server.name.name(in: $0) }
                 .map { NameServer(name: $0, addresses: server.addresses) }
         }
+    }
+}
+
+extension ProviderView {
+    fileprivate init(_ view: ZoneSelection, hasNameServers: Bool) {
+        self.init(zones: view.zones)
+        mappings = Set(view.mappings)
+        filter = view.guestFilter
+        selection.translations = view.addressTranslations
+        hasPrivateAddresses = view.hasPrivateAddresses
+        self.hasNameServers = hasNameServers
     }
 }

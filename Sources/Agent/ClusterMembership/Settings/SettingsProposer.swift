@@ -170,7 +170,8 @@ package final class SettingsProposer: Sendable {
         }
         // The file may have disappeared since the check.
         guard new.sharedProblem == nil else { return }
-        guard new.configuration != known.configuration || new.netBoxGap?.key != known.netBoxGap?.key
+        let gaps = [new, known].map { $0.unusedProviders.map(\.warning.key) }
+        guard new.configuration != known.configuration || gaps[0] != gaps[1]
         else { return try await replace(with: new) }
         logger.notice("the settings that hosts share have changed")
         do {

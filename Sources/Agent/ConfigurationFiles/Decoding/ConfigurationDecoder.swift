@@ -27,6 +27,7 @@ struct ConfigurationDecoder {
     package var configuration = Configuration()
     private(set) var problems: [ConfigurationProblem] = []
     private(set) var warnings: [ConfigurationWarning] = []
+    var unusedProviders: [UnusedProvider] = []
     /// The paths of the keys suggested for misspelt ones. They are not also reported as missing.
     private var misspelt: Set<[String]> = []
 
@@ -44,12 +45,7 @@ struct ConfigurationDecoder {
             decodeNetworks(root.section("network"))
         configuration.zones = decodeZones(root.section("dns"))
         configuration.nameserver = decodeNameserver(root.section("nameserver"))
-        configuration.powerDNS = decodePowerDNS(root.section("dns"))
-        configuration.dynamicUpdate = decodeDynamicUpdate(
-            root.section("dns"), keys: configuration.nameserver.transfer.keys)
-        configuration.webhooks = decodeWebhooks(root.section("dns"))
-        configuration.netBox = decodeNetBox(root)
-        configuration.phpIPAM = decodePHPIPAM(root)
+        configuration.providers = decodeProviders()
         configuration.control = decodeControl(root.section("control"))
         configuration.metrics = decodeMetrics(root.section("metrics"))
         configuration.web = decodeWeb(root.section("web"))

@@ -122,7 +122,7 @@ extension ConfigurationDecoder {
     }
 
     /// Decodes `fingerprint`, the SHA-256 of each pinned certificate; none without the key.
-    private mutating func fingerprints(
+    mutating func fingerprints(
         _ section: ConfigurationSection, shownBy command: String
     ) -> [[UInt8]] {
         let wanted =
@@ -150,16 +150,6 @@ extension ConfigurationDecoder {
             report(section, "fingerprint", "has no effect with insecure = true; remove one")
         }
         return pinned
-    }
-
-    mutating func serverTrust(_ section: ConfigurationSection) -> Configuration.ServerTrust {
-        let command = "openssl x509 -noout -fingerprint -sha256 -in CERTIFICATE"
-        // The schema has refused a list here.
-        let pinned =
-            section.text("fingerprint") == nil ? nil : fingerprints(section, shownBy: command).first
-        return Configuration.ServerTrust(
-            caFile: section.text("ca_file").map(absolutePath), fingerprint: pinned,
-            isInsecure: section.boolean("insecure") ?? false)
     }
 
     mutating func warnOfInsecure(_ section: ConfigurationSection, exposing secret: String) {

@@ -5,20 +5,9 @@ import SettingsSchema
 
 extension SecretKey {
     static let proxmoxToken = SecretKey(
-        key: "token_uuid", variable: "PIPAM_PROXMOX_TOKEN_UUID", credential: "proxmox-token",
+        "token", key: "token_uuid", variable: "PIPAM_PROXMOX_TOKEN_UUID",
+        credential: "proxmox-token",
         form: .proxmoxToken)
-    static let powerDNSKey = SecretKey(
-        key: "api_key", variable: "PIPAM_POWERDNS_API_KEY", credential: "powerdns-api-key",
-        form: .apiKey(names: ["api-key", "X-API-Key"]))
-    static let netBoxToken = SecretKey(
-        key: "token", variable: "PIPAM_NETBOX_TOKEN", credential: "netbox-token",
-        form: .apiKey(names: ["token", "Authorization"]))
-    static let phpIPAMToken = SecretKey(
-        key: "token", variable: "PIPAM_PHPIPAM_TOKEN", credential: "phpipam-token",
-        form: .apiKey(names: ["token", "phpipam-token"]))
-    static let phpIPAMPassword = SecretKey(
-        key: "password", variable: "PIPAM_PHPIPAM_PASSWORD", credential: "phpipam-password",
-        form: .password)
 }
 
 extension ConfigurationDecoder {

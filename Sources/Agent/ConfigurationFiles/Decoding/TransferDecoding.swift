@@ -190,7 +190,8 @@ extension SecretKey {
             return octet >= UInt8(ascii: "a") ? octet & 0xDF : octet
         }
         return SecretKey(
-            key: "secret", variable: "PIPAM_TSIG_" + String(decoding: variable, as: UTF8.self),
+            "key's secret", key: "secret",
+            variable: "PIPAM_TSIG_" + String(decoding: variable, as: UTF8.self),
             credential: "tsig-" + bare.filter { $0 != "/" }, form: .signingKey)
     }
 }

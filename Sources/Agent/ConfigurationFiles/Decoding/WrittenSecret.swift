@@ -16,7 +16,9 @@ struct WrittenSecret: Equatable {
 
 extension WrittenSecret {
     /// The checked secret; `nil` if it is empty or has characters that its form does not allow.
-    func secret(of form: SecretKey.Form) -> Secret? { Secret(written: text, isPassword: form == .password) }
+    func secret(of form: SecretKey.Form) -> Secret? {
+        Secret(written: text, isPassword: form == .password)
+    }
 
     /// Extracts the secret from pasted text. If that has several TSIG keys, `owner` names the one
     /// to use.

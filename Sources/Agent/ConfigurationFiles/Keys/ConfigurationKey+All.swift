@@ -1,4 +1,6 @@
 import Documents
+import ProviderCatalog
+import ProviderDescriptors
 package import SettingsSchema
 
 extension ConfigurationKey {
@@ -6,14 +8,21 @@ extension ConfigurationKey {
     package static let all = groups.flatMap(\.self)
 
     /// All keys, grouped as in the tables of the documentation.
-    package static let groups: [[ConfigurationKey]] = [
-        general.keys, proxmox.keys, listening.keys, mapping, network, dns.keys,
-        powerDNS.keys + view(of: "dns.powerdns", zones: "(all)", hasPrivateAddresses: true),
-        dynamicUpdate.keys + view(of: "dns.rfc2136", zones: "(all)", hasPrivateAddresses: true),
-        webhook, netBox.keys, phpIPAM.keys,
-        [nameserver.keys, dnstap.keys, tls.keys, transfers.keys].flatMap(\.self), control, web.keys,
-        smartProxy.keys, cluster.keys, later,
-    ]
+    package static let groups: [[ConfigurationKey]] =
+        [general.keys, proxmox.keys, listening.keys, mapping, network, dns.keys]
+        + ProviderGroup.allCases.flatMap(providers)
+        + [[nameserver.keys, dnstap.keys, tls.keys, transfers.keys].flatMap(\.self)]
+        + [control, web.keys, smartProxy.keys, cluster.keys, later]
+
+    /// The keys of each provider in a group. The group's key `provider` stands before the first.
+    private static func providers(in group: ProviderGroup) -> [[ConfigurationKey]] {
+        let kinds = ProviderCatalog.kinds(in: group)
+        let choice = ConfigurationKey(
+            "\(group.rawValue).provider",
+            .choice(kinds.filter { !$0.hasNamedServers }.map { $0.name }), default: "(none)",
+            "Optional; the provider's section is enough.")
+        return kinds.enumerated().map { ($0 == 0 ? [choice] : []) + $1.keys }
+    }
 
     /// The names of the keys and tables directly below `path`, in the order of `all`.
     package static func names(below path: [String]) -> [String] {

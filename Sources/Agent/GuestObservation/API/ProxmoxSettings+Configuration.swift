@@ -3,6 +3,7 @@ import Glibc
 import GuardedFiles
 import HTTPClient
 import Inventory
+import ProviderDescriptors
 package import Proxmox
 
 extension ProxmoxSettings {
@@ -55,7 +56,7 @@ extension Configuration {
     /// The pools that are trusted, or that choose which guests are published, here or at a
     /// provider.
     fileprivate var pools: Set<String> {
-        let views = [powerDNS?.view, dynamicUpdate?.view].compactMap(\.self) + webhooks.map(\.view)
+        let views = providers.dns.compactMap { $0.selection }
         let filters = [guestFilter] + mappings.map(\.guestFilter) + views.map(\.guestFilter)
         return filters.reduce(into: Set(mappings.flatMap(\.trustedPools))) { pools, filter in
             pools.formUnion(filter.onlyPools)

@@ -3,6 +3,7 @@ import ClusterState
 import ConfigurationFiles
 import Control
 import Documents
+import ProviderDescriptors
 import StateStorage
 
 /// What a restore says about settings: those of the backup if this host has others, and the secrets
@@ -31,8 +32,8 @@ struct SettingsOffer {
         guard let octets = content.settings else { return }
         let saved = try JSONText.decode(SavedSettings.self, from: octets)
         let present = SavedSettings(loaded)
-        let known = present.secrets.filter {
-            $0.table.last != "netbox" || loaded.configuration.netBox != nil
+        let known = present.secrets.filter { secret in
+            !loaded.unusedProviders.contains { $0.kind.table == secret.table }
         }
         secrets = saved.secrets.map {
             .init(

@@ -1,5 +1,7 @@
 import ClusterState
 import Inventory
+import ProviderCatalog
+import ProviderDescriptors
 
 extension ClusterSettings {
     /// A warning for each DNS provider whose settings exclude a domain that an added network has
@@ -22,7 +24,9 @@ extension ClusterSettings {
                 {
                     effect = "loses the"
                 }
-                let hasCommand = key == "dns.\(provider).zones" && !provider.hasPrefix("webhook.")
+                let hasCommand =
+                    key == "dns.\(provider).zones"
+                    && ProviderCatalog.kind(of: provider)?.hasNamedServers != true
                 let command = ": pipamctl provider add \(provider) --add-zone \(domain.undotted)"
                 return
                     "\(provider) \(effect) names of network \(network.name), since \(key) leaves "

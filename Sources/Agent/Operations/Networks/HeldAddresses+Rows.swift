@@ -3,6 +3,8 @@ import ClusterState
 import Control
 import Inventory
 import Planning
+import ProviderCatalog
+import ProviderDescriptors
 
 extension HeldAddresses {
     /// The row with those who hold its address at IPAM servers. They come after pipam's own uses,
@@ -18,7 +20,7 @@ extension HeldAddresses {
             guard !state.allocations(of: address).contains(where: { $0.server == server }) else {
                 continue
             }
-            let product = server == ProviderName.netBox ? "NetBox" : "phpIPAM"
+            let product = ProviderCatalog.kind(of: server)?.product ?? server
             var use = AddressHolder(
                 .ipam, name: holding.holder,
                 evidence: holding.isSingle ? "an address in \(product)" : "a range in \(product)")

@@ -9,6 +9,7 @@ import Inventory
 import NodeEnrolment
 import Planning
 import Problems
+import ProviderDescriptors
 import StateStorage
 import Threads
 import Zones
@@ -103,14 +104,12 @@ struct ProviderListOperations: Sendable {
     private func access(to name: String, isLeader: Bool) -> ProviderAccess {
         var access = ProviderAccess(node: peers.nodeName, isLeader: isLeader, outcome: .usable)
         guard let loaded = files?.loaded else { return access }
-        let origin = loaded.configuration.secret(ofProvider: name)?.origin
+        let provider = loaded.configuration.providers[name]
+        let origin = provider?.secretOrigin
         access.settingsDigest = loaded.providers.digest(ofProvider: name)
         access.secretPlace = origin?.place
         access.isSecretInUnit = origin?.isOfUnit
-        if name == ProviderName.dynamicUpdate {
-            let transfer = loaded.configuration.nameserver.transfer
-            access.sharesKey = loaded.configuration.dynamicUpdate?.key.map(transfer.uses)
-        }
+        access.sharesKey = provider?.keyName.map(loaded.configuration.nameserver.transfer.uses)
         return access
     }
 

@@ -2,7 +2,8 @@ import ClusterState
 import Control
 import Inventory
 import Planning
-import Webhook
+import ProviderCatalog
+import ProviderDescriptors
 import ZonePublishing
 
 // Providers that left the configuration. Their records stay until a person removes them.
@@ -42,12 +43,15 @@ extension ProviderOperations {
         return answer
     }
 
-    /// Makes a reconciler for a provider that is no longer configured. Throws unless it is a
-    /// webhook, since the state keeps no credentials.
+    /// Makes a reconciler for a provider that is no longer configured. Throws if it needs a
+    /// secret, since the state keeps none.
     private func reconciler(
         for name: String, _ ledger: ProviderLedger, _ cluster: ClusterID, interim: ClusterID?
     ) throws(ControlError) -> any Reconciler {
-        guard name.hasPrefix("webhook.") else {
+        let kind = ProviderCatalog.kind(of: name) as? any DNSDescriptor.Type
+        let zones = ledger.zones.keys.sorted().compactMap { DomainName($0) }
+        guard var settings = kind?.abandoned(name: name, address: ledger.address, zones: zones)
+        else {
             throw .conflict(
                 """
                 pipam cannot reach \(name), since its key was removed from the configuration with \
@@ -60,15 +64,10 @@ extension ProviderOperations {
                     there, run pipam clean --provider \(name) --forget
                     """)
         }
-        var settings = WebhookSettings(
-            name: name, baseURL: ledger.address, cluster: cluster,
-            zones: ledger.zones.keys.sorted().compactMap { DomainName($0) })
+        settings.cluster = cluster
         settings.interim = interim
         do {
-            return RecordReconciler(
-                provider: try WebhookProvider(
-                    settings, store: ReplicatedMarks(provider: name, stateStore: store.stateStore)),
-                stateStore: store.stateStore)
+            return try settings.makeReconciler(store.stateStore)
         } catch {
             throw .unavailable(error.reason, remedy: error.remedy)
         }

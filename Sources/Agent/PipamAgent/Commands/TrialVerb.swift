@@ -6,6 +6,8 @@ import Glibc
 import Inventory
 import Operations
 import Planning
+import ProviderCatalog
+import ProviderDescriptors
 import StateStorage
 import Threads
 import ZonePublishing
@@ -95,8 +97,8 @@ package enum TrialVerb {
     private static func checkKey(
         of configuration: Configuration, for provider: String, _ state: ReplicatedState
     ) throws(ControlError) {
-        guard provider == ProviderName.dynamicUpdate,
-            let name = configuration.dynamicUpdate?.key?.undotted, state.updateKeys[name] != nil
+        guard let name = configuration.providers[provider]?.keyName?.undotted,
+            state.updateKeys[name] != nil
         else { return }
         throw .conflict(
             "pipamctl key list has a key \(name) already, for updates to pipam",
@@ -128,7 +130,7 @@ package enum TrialVerb {
 extension ConfigurationProblem {
     /// Whether it is about the provider's section, or the TSIG key that goes with it.
     fileprivate func concerns(_ provider: String) -> Bool {
-        let keys = provider == ProviderName.dynamicUpdate ? ["nameserver.keys"] : []
+        let keys = ProviderCatalog.kind(of: provider)?.usesTSIG == true ? ["nameserver.keys"] : []
         return (["dns.\(provider)", "ipam.\(provider)"] + keys).contains {
             key?.hasPrefix($0) ?? false
         }

@@ -2,6 +2,7 @@ import AgentStatus
 import Inventory
 import Logging
 import Nameserver
+import NameserverOptions
 import Problems
 import StateStorage
 import Threads

@@ -1,12 +1,10 @@
 package import AgentStatus
 package import ClusterState
 package import ConfigurationFiles
-import DynamicUpdate
+import ForeignZones
 package import Inventory
-import NetBox
-import PHPIPAM
 package import Planning
-import PowerDNS
+import ProviderDescriptors
 import Records
 import StateStorage
 
@@ -17,7 +15,7 @@ package struct ProviderTrial {
     /// What a server that accepts the settings has shown.
     package struct Outcome {
         package let report: PublishingReport
-        /// The names of the custom fields that NetBox lacks.
+        /// The names of the custom fields that an IPAM server lacks.
         package var missingFields: [String] = []
         /// Whether the provider's token may create them.
         package var mayMakeFields = false
@@ -26,9 +24,9 @@ package struct ProviderTrial {
     }
 
     private let name: String
-    private let configuration: Configuration
+    /// The provider alone, since a trial may be unable to read the files of others.
+    private let provider: (any ProviderDescriptor)?
     private let state: ReplicatedState
-    private let cluster: ClusterID
 
     /// Prepares the trial of the provider `name`.
     ///
@@ -38,44 +36,35 @@ package struct ProviderTrial {
         _ name: String, of configuration: Configuration, state: ReplicatedState, caFile: String?
     ) {
         self.name = name
-        self.configuration = configuration.keepingOnly(name, caFile: caFile)
         self.state = state
-        cluster = state.markingCluster ?? ClusterID(high: 0, low: 0)
+        provider =
+            configuration.providers.prepared(
+                cluster: state.markingCluster ?? .placeholder, interim: state.interimCluster,
+                caFile: caFile)[name]
     }
 
     /// Throws `ProviderError` if the server does not answer, or refuses anything that pipam needs.
     package func run() async throws -> Outcome {
         let store = await StateStore(copy: state)
-        if let settings = NetBoxSettings(configuration, cluster: cluster) {
-            let setup = try NetBoxSetup(settings)
-            try await setup.checkPermissions()
-            let missing = try await setup.missingFields().map(\.name)
-            if !missing.isEmpty {
-                return Outcome(
-                    report: try await planWithoutFields(settings, store), missingFields: missing,
-                    mayMakeFields: try await setup.mayMakeFields())
-            }
-        }
-        let reconcilers = try configuration.makeReconcilers(
-            cluster: cluster, interim: state.interimCluster, stateStore: store
-        ) { _, _ in }
-        guard let reconciler = reconcilers.first?.0 else {
+        if let dns = provider as? any DNSDescriptor { return try await run(dns, store) }
+        guard let ipam = provider as? any IPAMDescriptor else {
             throw ProviderError("the settings have no \(name) with its secret")
         }
-        let report = try await plan(by: reconciler)
-        if let settings = PHPIPAMSettings(configuration, cluster: cluster) {
-            try await PHPIPAMClient(settings).checkWriting()
+        if let missing = try await ipam.missingFields() {
+            return Outcome(
+                report: try await preview(by: missing.preview, store),
+                missingFields: missing.names, mayMakeFields: missing.mayMake)
         }
-        return Outcome(report: report, readOnlyZones: try await checkWriting(report))
+        let report = try await plan(by: try ipam.makeReconciler(store))
+        try await ipam.checkWriting()
+        return Outcome(report: report)
     }
 
-    /// Creates the custom fields that NetBox lacks.
+    /// Creates the custom fields that an IPAM server lacks.
     ///
     /// - Parameter token: one that may do so; `nil` for the provider's own.
     package func makeFields(token: String?) async throws {
-        guard let settings = NetBoxSettings(configuration, cluster: cluster) else { return }
-        let setup = try NetBoxSetup(settings, token: token.flatMap { Secret($0) })
-        for field in try await setup.missingFields() { try await setup.make(field) }
+        try await (provider as? any IPAMDescriptor)?.makeFields(token: token.flatMap { Secret($0) })
     }
 
     private func plan(by reconciler: any Reconciler) async throws(ProviderError) -> PublishingReport
@@ -85,61 +74,35 @@ package struct ProviderTrial {
         return report
     }
 
-    private func planWithoutFields(_ settings: NetBoxSettings, _ store: StateStore)
+    private func preview(by provider: some IPAMProvider, _ store: StateStore)
         async throws(ProviderError) -> PublishingReport
     {
-        var settings = settings
-        settings.awaitsFields = true
-        return try await plan(
-            by: GuestReconciler(provider: try NetBoxProvider(settings), stateStore: store))
+        try await plan(by: GuestReconciler(provider: provider, stateStore: store))
     }
 
-    /// Finds out whether pipam may change the zones, since a plan shows only that it may read them.
-    /// Returns the reverse zones that refuse, and have nothing of ours; throws for any other.
-    private func checkWriting(_ report: PublishingReport) async throws(ProviderError)
-        -> [DomainName: ProviderError]
+    /// Makes the plan, and finds out whether pipam may change the zones, since a plan shows only
+    /// that it may read them. Throws for a zone that refuses, unless it is a reverse zone with
+    /// nothing of ours.
+    private func run(_ dns: some DNSDescriptor, _ store: StateStore) async throws(ProviderError)
+        -> Outcome
     {
-        let powerDNS = try PowerDNSSettings(configuration, cluster: cluster).map {
-            settings throws(ProviderError) in try PowerDNSProvider(settings)
-        }
-        let updates = DynamicUpdateSettings(configuration, cluster: cluster).map {
-            DynamicUpdateProvider($0)
-        }
-        try await powerDNS?.probe()
-        try await updates?.probe()
-        var refusals: [DomainName: ProviderError] = [:]
-        for zone in report.zones {
+        var outcome = Outcome(report: try await plan(by: try dns.makeReconciler(store)))
+        let provider = try dns.makeProvider(store)
+        guard let checker = provider as? any WriteChecking else { return outcome }
+        try await provider.probe()
+        for zone in outcome.report.zones {
             guard let plan = zone.plan, let apex = DomainName(zone.zone),
                 let key = plan.groups.first?.steps.first?.key ?? plan.settled.first
             else { continue }
             do {
-                try await powerDNS?.checkWriting(in: zone.zone)
-                try await updates?.checkWriting(key, in: apex)
+                try await checker.checkWriting(key, in: apex)
             } catch {
                 let isNew =
                     plan.settled.isEmpty && (plan.groups + plan.held).allSatisfy(\.isCreation)
                 guard apex.isReverse, isNew, error.kind == .permanent else { throw error }
-                refusals[apex] = error
+                outcome.readOnlyZones[apex] = error
             }
         }
-        return refusals
-    }
-}
-
-extension Configuration {
-    /// The configuration without the other providers, whose files a trial may be unable to read.
-    fileprivate func keepingOnly(_ name: String, caFile: String?) -> Configuration {
-        var kept = self
-        kept.webhooks = []
-        if name != ProviderName.powerDNS { kept.powerDNS = nil }
-        if name != ProviderName.dynamicUpdate { kept.dynamicUpdate = nil }
-        if name != ProviderName.netBox { kept.netBox = nil }
-        if name != ProviderName.phpIPAM { kept.phpIPAM = nil }
-        if let caFile {
-            kept.powerDNS?.trust.caFile = caFile
-            kept.netBox?.trust.caFile = caFile
-            kept.phpIPAM?.trust.caFile = caFile
-        }
-        return kept
+        return outcome
     }
 }

@@ -1,16 +1,11 @@
-import AddressAllocation
+package import AddressAllocation
 package import AgentStatus
-import ClusterMembership
 package import ConfigurationFiles
-import DynamicUpdate
+import HTTPClient
 package import Inventory
-import NetBox
-import PHPIPAM
-import Planning
-import PowerDNS
-import Records
+package import Planning
+package import ProviderDescriptors
 package import StateStorage
-import Webhook
 
 extension Configuration {
     /// Called with the report of each finished request.
@@ -25,51 +20,79 @@ extension Configuration {
         cluster: ClusterID, interim: ClusterID? = nil, stateStore: StateStore,
         onReport: @escaping PublishingListener
     ) throws -> [(any Reconciler, ReconcilerLoop.Schedule)] {
-        var reconcilers: [(any Reconciler, ReconcilerLoop.Schedule)] = []
-        func add<P: Provider>(_ provider: P, delay: Duration, timeout: Duration)
-        where P.Key == RecordSetKey, P.Content == RecordSet {
-            let reconciler = RecordReconciler(
-                provider: provider, stateStore: stateStore, onReport: onReport,
-                settling: max(timeout, .seconds(4)))
-            reconcilers.append((reconciler, schedule(delay: delay)))
+        let providers = providers.prepared(cluster: cluster, interim: interim)
+        return try providers.dns.map {
+            (try $0.makeReconciler(stateStore, onReport: onReport), schedule(delay: $0.delay))
         }
-        let servers = try makeAddressServers(
-            cluster: cluster, interim: interim, stateStore: stateStore)
-        func add(_ provider: some IPAMProvider, delay: Duration, timeout: Duration) {
-            let reconciler = GuestReconciler(
-                provider: provider, claimsAt: servers.first { $0.name == provider.name },
-                stateStore: stateStore, onReport: onReport, settling: timeout)
-            reconcilers.append((reconciler, schedule(delay: delay)))
-        }
-        if let powerDNS, var settings = PowerDNSSettings(self, cluster: cluster) {
-            settings.interim = interim
-            add(try PowerDNSProvider(settings), delay: powerDNS.delay, timeout: powerDNS.timeout)
-        }
-        if let dynamicUpdate, var settings = DynamicUpdateSettings(self, cluster: cluster) {
-            settings.interim = interim
-            let provider = DynamicUpdateProvider(settings)
-            add(provider, delay: dynamicUpdate.delay, timeout: dynamicUpdate.timeout)
-        }
-        for webhook in webhooks {
-            var settings = WebhookSettings(webhook, cluster: cluster)
-            settings.interim = interim
-            let marks = ReplicatedMarks(provider: webhook.providerName, stateStore: stateStore)
-            let provider = try WebhookProvider(settings, store: marks)
-            add(provider, delay: webhook.delay, timeout: webhook.timeout)
-        }
+            + providers.ipam.map {
+                (try $0.makeReconciler(stateStore, onReport: onReport), schedule(delay: $0.delay))
+            }
+    }
 
-        if let netBox, var settings = NetBoxSettings(self, cluster: cluster) {
-            settings.interim = interim
-            add(try NetBoxProvider(settings), delay: netBox.delay, timeout: netBox.timeout)
+    /// Creates the clients of the IPAM servers for claims, without connecting.
+    package func makeAddressServers(
+        cluster: ClusterID, interim: ClusterID?, stateStore: StateStore
+    ) throws -> [AddressServers.Entry] {
+        try providers.prepared(cluster: cluster, interim: interim).ipam.map {
+            try $0.makeAddressServer(stateStore)
         }
-        if let phpIPAM, var settings = PHPIPAMSettings(self, cluster: cluster) {
-            settings.interim = interim
-            add(try PHPIPAMProvider(settings), delay: phpIPAM.delay, timeout: phpIPAM.timeout)
-        }
-        return reconcilers
     }
 
     private func schedule(delay: Duration) -> ReconcilerLoop.Schedule {
         .init(delay: delay, driftCheck: driftCheckInterval, fullReconcile: fullReconcileInterval)
+    }
+}
+
+extension ConfiguredProviders {
+    /// The providers with what no file says: whose marks are ours, and where the agent can read
+    /// their CAs.
+    ///
+    /// - Parameter caFile: the file to read in place of each `ca_file`.
+    package func prepared(cluster: ClusterID, interim: ClusterID?, caFile: String? = nil) -> Self {
+        var prepared = self
+        for index in all.indices {
+            if var secured = all[index] as? any HTTPSDescriptor {
+                let path = secured.trust.acceptsAnyServer ? nil : caFile ?? secured.trust.caFile
+                secured.trust.caFile = path.map { FileCopies.readable($0) }
+                prepared.all[index] = secured
+            }
+            prepared.all[index].cluster = cluster
+            prepared.all[index].interim = interim
+        }
+        return prepared
+    }
+}
+
+extension DNSDescriptor {
+    /// Makes the provider, with the replicated state for the marks that its server cannot keep.
+    func makeProvider(_ store: StateStore) throws(ProviderError) -> Writer {
+        try makeProvider(marks: ReplicatedMarks(provider: name, stateStore: store))
+    }
+
+    /// Makes the provider and its reconciler, without connecting.
+    package func makeReconciler(
+        _ store: StateStore, onReport: @escaping Configuration.PublishingListener = { _, _ in }
+    ) throws(ProviderError) -> any Reconciler {
+        RecordReconciler(
+            provider: try makeProvider(store), stateStore: store, onReport: onReport,
+            settling: max(timeout, .seconds(4)))
+    }
+}
+
+extension IPAMDescriptor {
+    func makeAddressServer(_ store: StateStore) throws(ProviderError) -> AddressServers.Entry {
+        .init(try makeAddressServer(claims: store.claimLookup), givesIn: claimNetworks)
+    }
+
+    /// Makes the provider and its reconciler, without connecting.
+    func makeReconciler(
+        _ store: StateStore, onReport: @escaping Configuration.PublishingListener = { _, _ in }
+    ) throws(ProviderError) -> any Reconciler {
+        func reconciler(of provider: some IPAMProvider) throws(ProviderError) -> any Reconciler {
+            GuestReconciler(
+                provider: provider, claimsAt: try makeAddressServer(store), stateStore: store,
+                onReport: onReport, settling: timeout)
+        }
+        return try reconciler(of: try makeProvider())
     }
 }

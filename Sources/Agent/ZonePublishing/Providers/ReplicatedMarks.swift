@@ -1,12 +1,12 @@
 import ClusterState
 import ForeignZones
-package import Planning
-package import Records
-package import StateStorage
+import Planning
+import Records
+import StateStorage
 import Threads
 
 /// Keeps a provider's ownership marks in the replicated state, so that the next leader has them.
-package struct ReplicatedMarks: MarkStore {
+struct ReplicatedMarks: MarkStore {
     /// The most marks in one log entry: names and marks have up to 255 bytes each, and an entry 1
     /// MiB.
     private static let portion = 1_000
@@ -14,20 +14,14 @@ package struct ReplicatedMarks: MarkStore {
     let provider: String
     let stateStore: StateStore
 
-    /// Creates the store for the provider that has this name in the settings.
-    package init(provider: String, stateStore: StateStore) {
-        self.provider = provider
-        self.stateStore = stateStore
-    }
-
     /// The provider's ownership marks, read from this node's state.
-    package func marks() async -> [RecordSetKey: String] {
+    func marks() async -> [RecordSetKey: String] {
         let provider = provider
         return await stateStore.read { $0.marks(for: provider) }
     }
 
     /// Commits ownership marks. Throws if the leader has changed since the stamp's term.
-    package func keep(
+    func keep(
         _ marks: [RecordSetKey: String], stamp: FencingStamp
     ) async throws(ProviderError) {
         let marks = marks.sorted { $0.key < $1.key }.map { KeptMark($0, text: $1) }

@@ -25,10 +25,3 @@ extension TransferSettings {
         notifyDelay = transfer.notifyDelay
     }
 }
-
-extension Configuration.Transfer.Key {
-    /// The key for signatures (TSIG); `nil` without a valid secret.
-    var signingKey: TSIGKey? {
-        octets.map { TSIGKey(name: name.wire, algorithm: algorithm, secret: $0) }
-    }
-}

@@ -9,7 +9,7 @@ struct PointerHistory {
 
     /// Returns `nil` without phpIPAM: no other server looks names up.
     init?(_ state: ReplicatedState) {
-        guard state.settings.ipamServers[ProviderName.phpIPAM] != nil else { return nil }
+        guard state.settings.ipamServers["phpipam"] != nil else { return nil }
         self.state = state
     }
 

@@ -55,7 +55,7 @@ struct Failures: Sendable {
             "compare dns.rfc2136.key, \(name), with the server's: name, algorithm and secret"
             + origin
         let otherSecret = keyOrigin.remedy(
-            giving: "the server's secret of that key", to: ProviderName.dynamicUpdate)
+            giving: "the server's secret of that key", to: DynamicUpdateSettings.name)
         switch failure {
         case .missing:
             reason = "answers \(call) with \(Self.text(of: code)) and does not sign the answer"

@@ -53,7 +53,7 @@ final class NetBoxClient: Sendable {
         sent.add(1, ordering: .relaxed)
         let request = HTTPRequest(
             method, base + path, headers: headers, body: body?.octets,
-            deadline: method == .get ? settings.readDeadline : settings.writeDeadline,
+            deadline: settings.timeout,
             maximumResponseOctets: 256 << 20)
         let response = try await connection.send(request)
         if let version = response.header("API-Version").flatMap(NetBoxVersion.init) {

@@ -47,8 +47,8 @@ enum NetBoxLogin {
                 + "IPs"
         case .endedToken:
             "renew or enable it at NetBox, or "
-                + token.remedy(giving: "another token", to: ProviderName.netBox)
-        case .wrongToken: token.remedy(giving: "a valid token", to: ProviderName.netBox)
+                + token.remedy(giving: "another token", to: NetBoxSettings.name)
+        case .wrongToken: token.remedy(giving: "a valid token", to: NetBoxSettings.name)
         case .otherServer:
             "let the server in front of NetBox pass requests under /api/ without another login"
         }

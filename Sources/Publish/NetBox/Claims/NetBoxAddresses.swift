@@ -6,7 +6,7 @@ package import Planning
 /// Claims addresses at NetBox, and reads which ones others have there.
 package struct NetBoxAddresses: AddressServer {
     /// The provider's name in settings and messages.
-    package var name: String { ProviderName.netBox }
+    package var name: String { NetBoxSettings.name }
 
     let client: NetBoxClient
     private let settings: NetBoxSettings

@@ -27,7 +27,7 @@ package final class PHPIPAMClient: Sendable {
         connection = try ProviderConnection(
             to: Self.server, at: settings.baseURL, trust: settings.trust, connections: 2)
         base = connection.base + "/api/\(settings.app)/"
-        deadline = settings.deadline
+        deadline = settings.timeout
         switch settings.access {
         case .appCode(let code):
             self.code = code
@@ -131,7 +131,7 @@ package final class PHPIPAMClient: Sendable {
                         remedy: "see the server's log: who sends it wrong passwords, or what its "
                             + "database lacks"))
             }
-            let change = password.remedy(giving: "its password", to: ProviderName.phpIPAM)
+            let change = password.remedy(giving: "its password", to: PHPIPAMSettings.name)
             return .refused(
                 ProviderError(
                     .permanent, reason: "phpIPAM refuses pipam's login: \(answer.message)",

@@ -30,7 +30,7 @@ extension ProviderError {
                 "give the app the permission Read / Write (Administration, API)"
             case 401, 403:
                 code.map {
-                    $0.remedy(giving: "the code of the app", to: ProviderName.phpIPAM)
+                    $0.remedy(giving: "the code of the app", to: PHPIPAMSettings.name)
                         + "; if its security is \"SSL with User token\", set ipam.phpipam.user"
                 } ?? "give the app the security \"SSL with User token\" (Administration, API)"
             // phpIPAM may say these in another language.

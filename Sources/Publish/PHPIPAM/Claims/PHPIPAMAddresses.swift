@@ -6,7 +6,7 @@ package import Planning
 /// Claims addresses at phpIPAM, and reads which ones others have there.
 package struct PHPIPAMAddresses: AddressServer {
     /// The provider's name in settings and messages.
-    package var name: String { ProviderName.phpIPAM }
+    package var name: String { PHPIPAMSettings.name }
 
     private let reader: PHPIPAMReader
     private let settings: PHPIPAMSettings

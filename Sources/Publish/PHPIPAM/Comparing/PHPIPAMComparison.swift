@@ -31,7 +31,7 @@ struct PHPIPAMComparison {
         self.settings = settings
         self.rows = Dictionary(grouping: rows, by: \.address)
         holders = request.holders { $0 }
-        plan = Plan(place: ProviderName.phpIPAM)
+        plan = Plan(place: PHPIPAMSettings.name)
     }
 
     func mark(of id: GuestID) -> GuestMark { GuestMark(id, of: settings.cluster) }

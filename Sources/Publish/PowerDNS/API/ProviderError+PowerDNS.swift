@@ -38,7 +38,7 @@ extension ProviderError {
     }
 
     private static func remedy(for key: Secret, _ refusal: HTTPResponse) -> String {
-        let giving = { key.origin.remedy(giving: $0, to: ProviderName.powerDNS) }
+        let giving = { key.origin.remedy(giving: $0, to: PowerDNSSettings.name) }
         if key.exposed.hasPrefix("$scrypt$") {
             return "this is the hash that pdns.conf keeps, not the key: "
                 + giving("the key from which pdnsutil hash-password made it")

@@ -3,6 +3,7 @@ import Control
 import HTTPClient
 import Inventory
 import Nameserver
+import NetBox
 import NodeEnrolment
 import PeerConnections
 import Problems
@@ -108,7 +109,8 @@ extension ProblemSamples {
         let problems: [Problem] = [
             .apiNotConfigured(path: "/etc/pipam/config.toml"), .apiNotReadYet, .noDomain,
             .smartProxyUntrusted(place: "/etc/pipam/config.toml:12"), .backupMissing,
-            .netBoxUnused(
+            .providerUnused(
+                NetBoxSettings.self,
                 path: "/etc/pipam/config.toml",
                 warning: "/etc/pipam/config.toml:7: ipam: guests are not written to NetBox: "
                     + "give ipam.netbox.url and its token"),

@@ -1,6 +1,7 @@
 import ConfigurationFiles
 import Foundation
 import Problems
+import SettingsSchema
 import Testing
 
 /// The lists of keys and of problems in the documents are made from their declarations.

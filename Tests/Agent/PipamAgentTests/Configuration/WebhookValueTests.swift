@@ -1,7 +1,9 @@
 import ClusterMembership
 import ClusterState
 import Inventory
+import ProviderDescriptors
 import Testing
+import Webhook
 
 @testable import AgentTestSupport
 @testable import ConfigurationFiles
@@ -24,7 +26,7 @@ import Testing
             delay = 0
             """
         let loaded = try sample.load(text)
-        var view = Configuration.ZoneView(
+        var view = ZoneSelection(
             zones: [
                 try #require(DomainName("113.0.203.in-addr.arpa")),
                 try #require(DomainName("example.com")),
@@ -36,8 +38,9 @@ import Testing
                 seen: try #require(CIDR("10.0.0.0/24")),
                 published: try #require(CIDR("203.0.113.0/24")))
         ].compactMap(\.self)
-        var expected = Configuration.Webhook(name: "outside", view: view)
-        expected.url = "http://127.0.0.1:8899"
+        var expected = WebhookSettings(
+            name: "webhook.outside", baseURL: "http://127.0.0.1:8899", zones: view.zones)
+        expected.selection = view
         expected.listsZones = true
         expected.isAutomaticallyApproved = true
         expected.timeout = .seconds(20)
@@ -51,8 +54,8 @@ import Testing
 
     @Test func aNameAloneIsEnough() throws {
         let loaded = try sample.load("[dns.webhook.cloudflare]")
-        #expect(loaded.configuration.webhooks.map(\.name) == ["cloudflare"])
-        #expect(loaded.configuration.webhooks[0].view.zones == loaded.configuration.zones.apexes)
+        #expect(loaded.configuration.webhooks.map(\.name) == ["webhook.cloudflare"])
+        #expect(loaded.configuration.webhooks[0].zones == loaded.configuration.zones.apexes)
         #expect(loaded.warnings.map(\.key) == ["dns.webhook.cloudflare.private_addresses"])
     }
 

@@ -6,6 +6,7 @@ import GuestObservation
 import HTTPClient
 import Inventory
 import Nameserver
+import NameserverOptions
 import PipamAgent
 import Proxmox
 import StateStorage

@@ -1,23 +1,10 @@
-import ConfigurationFiles
 import Inventory
-import NetBox
-import ZonePublishing
 
 /// `pipam setup netbox`: shows and creates missing custom fields, and checks the token.
-package struct NetBoxVerb: Sendable {
+package struct NetBoxSetupDialog: Sendable {
     private let settings: NetBoxSettings
 
-    /// Reads the configuration; throws if it names no NetBox with a token.
-    package init(path: String?, environment: [String: String]) throws {
-        let loaded = try ConfigurationFile.load(path: path, environment: environment)
-        // The cluster's id is only needed for marks, which are not written here.
-        let cluster = ClusterID(high: 0, low: 0)
-        guard let settings = NetBoxSettings(loaded.configuration, cluster: cluster) else {
-            throw CollectionFailure(
-                reason: "\(loaded.path) has no [ipam.netbox] with url and token")
-        }
-        self.settings = settings
-    }
+    package init(_ settings: NetBoxSettings) { self.settings = settings }
 
     /// Creates missing fields and checks the token's permissions. Returns whether all is there.
     ///

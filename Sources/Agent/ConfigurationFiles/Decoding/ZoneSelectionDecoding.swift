@@ -1,24 +1,19 @@
 import Documents
 import Inventory
+import ProviderDescriptors
 import Records
 import SettingsSchema
 import Zones
 
 extension ConfigurationDecoder {
-    /// Decodes which records a PowerDNS or RFC 2136 server gets; `nil` if it gets all unchanged.
-    mutating func zoneView(_ section: ConfigurationSection) -> Configuration.ZoneView? {
-        let view = zoneView(section, hasPrivateAddresses: true)
-        return view == .init(zones: [], hasPrivateAddresses: true) ? nil : view
-    }
-
     /// Decodes which zones, guests and addresses a provider gets. Zones and mappings must have been
     /// decoded before.
     ///
     /// - Parameter hasPrivateAddresses: the default.
-    mutating func zoneView(
+    mutating func zoneSelection(
         _ section: ConfigurationSection, hasPrivateAddresses: Bool
-    ) -> Configuration.ZoneView {
-        var view = Configuration.ZoneView(
+    ) -> ZoneSelection {
+        var view = ZoneSelection(
             zones: viewedZones(section) ?? [],
             hasPrivateAddresses: section.boolean("private_addresses") ?? hasPrivateAddresses)
         view.mappings = viewedMappings(section)
@@ -31,7 +26,7 @@ extension ConfigurationDecoder {
     /// Warns if the provider would get no guest's name, since it excludes private addresses and all
     /// mapped networks are private.
     private mutating func checkPrivacy(
-        of view: Configuration.ZoneView, _ section: ConfigurationSection
+        of view: ZoneSelection, _ section: ConfigurationSection
     ) {
         guard !view.hasPrivateAddresses, view.addressTranslations.isEmpty else { return }
         let networks = configuration.mappings

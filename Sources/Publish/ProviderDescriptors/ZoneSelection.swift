@@ -1,36 +1,33 @@
-import SettingsSchema
+package import Inventory
+package import SettingsSchema
+
+/// What one provider gets of our zones: which names, and with which addresses.
+package struct ZoneSelection: Equatable, Sendable {
+    /// The provider's zones, sorted. Empty: all zones that it has.
+    package var zones: [DomainName]
+    /// The domains of the mappings whose names the provider gets; empty: all.
+    package var mappings: [DomainName] = []
+    /// Selects the guests whose names the provider gets.
+    package var guestFilter = GuestFilter()
+    /// Address rewrites for this provider. No two entries have the same `seen`.
+    package var addressTranslations: [SelectionRules.Translation] = []
+    /// Whether the provider gets private addresses too (RFC 1918 and unique local ones).
+    package var hasPrivateAddresses: Bool
+
+    package init(zones: [DomainName], hasPrivateAddresses: Bool) {
+        self.zones = zones
+        self.hasPrivateAddresses = hasPrivateAddresses
+    }
+}
 
 extension ConfigurationKey {
-    /// Keys of DNS hosts that are written to through providers for external-dns.
-    static let webhook = [webhookURL] + webhookView + webhookWriting.keys
-
-    private static let webhookURL = ConfigurationKey(
-        "dns.webhook.<name>.url", .text, default: "\"http://127.0.0.1:8888\"",
-        "The external-dns webhook provider.")
-    private static let webhookView = view(
-        of: "dns.webhook.<name>", zones: "(dns.zones)", hasPrivateAddresses: false)
-    /// The webhook settings that control writes: approval, timeout and batching.
-    static let webhookWriting = SettingList(
-        defaults: Configuration.Webhook(
-            name: "", view: .init(zones: [], hasPrivateAddresses: false)),
-        [
-            Setting(
-                "dns.webhook.<name>.auto_approve", \.isAutomaticallyApproved, .boolean,
-                "Write without waiting for the first pipamctl plan apply."),
-            Setting(
-                "dns.webhook.<name>.timeout", \.timeout, .seconds(1...60), "Timeout per batch."),
-            Setting(
-                "dns.webhook.<name>.delay", \.delay, .seconds(0...300),
-                "How long changes are batched."),
-        ])
-
     /// Keys that choose the part of our zones that a provider gets.
     ///
     /// - Parameter section: the path of the section that the keys are in.
     /// - Parameter zones: the default of that key.
     /// - Parameter hasPrivateAddresses: the default of that key.
-    static func view(
-        of section: String, zones: String, hasPrivateAddresses: Bool
+    package static func zoneSelection(
+        in section: String, zones: String, hasPrivateAddresses: Bool
     ) -> [ConfigurationKey] {
         [
             ConfigurationKey("\(section).zones", .texts, default: zones, "The zones to write."),

@@ -1,0 +1,29 @@
+import DynamicUpdate
+import NetBox
+import PHPIPAM
+import PowerDNS
+package import ProviderDescriptors
+import Webhook
+
+/// The kinds of providers that pipam has.
+package enum ProviderCatalog {
+    /// All kinds, in the order of the manual.
+    package static let kinds: [ProviderKind] = [
+        PowerDNSSettings.self, DynamicUpdateSettings.self, WebhookSettings.self,
+        NetBoxSettings.self, PHPIPAMSettings.self,
+    ]
+
+    /// The kind of the provider with this name, such as "powerdns" or "webhook.outside"; `nil` if
+    /// no provider can have the name.
+    package static func kind(of provider: String) -> ProviderKind? {
+        kinds.first { kind in
+            guard kind.hasNamedServers else { return provider == kind.name }
+            return provider.hasPrefix(kind.name + ".") && provider != kind.name + "."
+        }
+    }
+
+    /// The kinds whose sections are in a group's table.
+    package static func kinds(in group: ProviderGroup) -> [ProviderKind] {
+        kinds.filter { $0.group == group }
+    }
+}
