@@ -73,8 +73,9 @@ build: dependencies ## Build the programs (debug)
 	@$(call build_with,$(DEBUG))
 
 .PHONY: build-tests
+# SwiftPM also refuses an import that Package.swift does not allow.
 build-tests: dependencies
-	@$(DEBUG) --build-tests
+	@$(DEBUG) --build-tests --explicit-target-dependency-import-check error
 
 .PHONY: release
 release: dependencies ## Build the programs as they are shipped

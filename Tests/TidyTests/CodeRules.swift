@@ -118,7 +118,7 @@ enum CodeRules {
         var breaches: [String] = []
         for file in files where file.path.hasPrefix("Sources/") && !file.isGenerated {
             let places = file.code.indices.filter { file.code[$0].contains(pattern) }
-            let name = ImportRules.target(of: file.path)?.name ?? file.path
+            let name = ImportRules.target(of: file.path) ?? file.path
             counts[name, default: 0] += places.count
             breaches += places.filter { $0 == 0 || !file.lines[$0 - 1].contains("//") }.map {
                 "\(file.path):\($0 + 1): concurrency unchecked without a word on why it is safe"

@@ -42,28 +42,11 @@ enum RepositoryRules {
         }
     }
 
-    /// Targets without any declaration.
-    static func emptyTargets(_ files: [SourceFile]) -> [String] {
-        ImportRules.targets.filter { $0.row != .system }.compactMap { target in
-            let isFilled = files.contains { file in
-                file.path.hasPrefix(target.directory + "/")
-                    && file.code.contains { $0.contains(#/\b(struct|enum|class|actor|func)\s/#) }
-            }
-            return isFilled ? nil : "\(target.directory) is empty"
-        }
-    }
-
-    /// Folders of Sources that are no target of the table, and targets without a folder.
-    static func unknownTargets(_ files: [SourceFile]) -> [String] {
-        let found = Set(
-            files.compactMap { file -> String? in
-                let parts = file.path.split(separator: "/")
-                guard parts.count > 3, parts[0] == "Sources" else { return nil }
-                return parts.prefix(3).joined(separator: "/")
-            })
-        let known = Set(ImportRules.targets.map(\.directory))
-        return found.subtracting(known).sorted().map { "\($0) is in no row of the table" }
-            + known.subtracting(found).sorted().map { "\($0) does not exist" }
+    /// The targets below Sources that the document does not name.
+    static func unexplainedTargets(_ files: [SourceFile], in document: SourceFile) -> [String] {
+        let text = document.lines.filter { $0.hasPrefix("|") }.joined()
+        return Set(files.compactMap { ImportRules.target(of: $0.path) }).sorted()
+            .filter { !text.contains("`\($0)`") }.map { "\(document.path) has no row for \($0)" }
     }
 
     /// What is in one of Package.resolved, Package.swift and DEPENDENCIES.md and differs in

@@ -44,24 +44,35 @@ import Testing
         #expect(WordRules.privateWords(source(script, at: "Sources/Serve/a.js")).count == 1)
     }
 
-    @Test func importsOutsideTheTableAreFound() {
+    @Test func whatWouldMakeCoreImpureIsFound() {
         let text = """
             package import Inventory
             import Glibc
             @_spi(A) import struct TOMLKit.TOMLTable
             // import B
+            import FoundationEssentials
+            let now = Date()
             """
+        let others = [
+            source("import Glibc", at: "Sources/Agent/PipamAgent/A.swift"),
+            source("import A", at: "Sources/Core/Inventory/A.pb.swift"),
+        ]
         #expect(
-            ImportRules.forbiddenImports(in: source(text)) == [
-                "Sources/Core/Zones/A.swift:2: Zones must not import Glibc",
-                "Sources/Core/Zones/A.swift:3: Zones must not import TOMLKit",
+            ImportRules.impurities(in: [source(text)] + others) == [
+                "Sources/Core/Zones/A.swift:2: Core must not use Glibc",
+                "Sources/Core/Zones/A.swift:3: Core must not use TOMLKit",
+                "Sources/Core/Zones/A.swift:6: Core must not use Date()",
             ])
-        let agent = source("import Glibc\nimport Logging\n", at: "Sources/Agent/PipamAgent/A.swift")
-        #expect(ImportRules.forbiddenImports(in: agent).isEmpty)
-        #expect(
-            ImportRules.forbiddenImports(
-                in: source("import A", at: "Sources/Core/Zones/A.pb.swift")
-            ).isEmpty)
+    }
+
+    @Test func aLibraryBehindOtherTargetsIsFound() {
+        let files = [
+            source("import Near", at: "Sources/Programs/a/A.swift"),
+            source("import Far\nimport Glibc", at: "Sources/Observe/Near/A.swift"),
+            source("import FoundationEssentials", at: "Sources/Core/Far/A.swift"),
+            source("import CCurl", at: "Sources/Platform/Apart/A.swift"),
+        ]
+        #expect(ImportRules.libraries(of: "a", in: files) == ["Glibc", "FoundationEssentials"])
     }
 
     @Test(arguments: [
@@ -75,19 +86,10 @@ import Testing
 
     @Test func aSystemModuleWithTwoOwnersIsFound() {
         let one = [
-            source("import CLDNS", at: "Sources/Publish/ZoneFiles/A.swift"),
-            source("import CIDN2", at: "Sources/Platform/InternationalNames/A.swift"),
-            source("import COpenSSL", at: "Sources/Platform/OpenSSL/A.swift"),
+            source("", at: "Sources/System/CCurl/module.modulemap"),
             source("import CCurl", at: "Sources/Platform/HTTPClient/A.swift"),
-            source("import CJansson", at: "Sources/Platform/HTTPClient/A.swift"),
-            source("import CYAML", at: "Sources/Agent/PipamAgent/A.swift"),
-            source("import CMinizip", at: "Sources/Platform/Workbooks/A.swift"),
-            source("import CExpat", at: "Sources/Platform/XMLReading/A.swift"),
-            source("import CSystemd", at: "Sources/Platform/HardwareDatabase/A.swift"),
-            source("import CEtcdRaft", at: "Sources/Agree/Consensus/A.swift"),
-            source("import COpenAPI", at: "Sources/Serve/ControlServing/A.swift"),
-            source("import CNetlink", at: "Sources/Observe/HostNetwork/A.swift"),
         ]
+        #expect(ImportRules.sharedSystemModules(in: [one[0]]).count == 1)
         #expect(ImportRules.sharedSystemModules(in: one).isEmpty)
         let two = one + [source("import CCurl", at: "Sources/Platform/OpenSSL/B.swift")]
         #expect(
@@ -238,17 +240,12 @@ import Testing
         #expect(RepositoryRules.strayEntries(entries.dropLast()).count == 1)
     }
 
-    @Test func emptyAndUnknownTargetsAreFound() {
-        let full = ImportRules.targets.map { source("struct A {}", at: $0.directory + "/A.swift") }
-        #expect(RepositoryRules.emptyTargets(full).isEmpty)
-        #expect(RepositoryRules.unknownTargets(full).isEmpty)
-        let hollow = full.dropFirst() + [source("// soon", at: full[0].path)]
-        #expect(RepositoryRules.emptyTargets(Array(hollow)).count == 1)
-        let more = full + [source("struct A {}", at: "Sources/Core/Utils/A.swift")]
+    @Test func aTargetWithoutARowIsFound() {
+        let document = source("| Core | `Zones` | zones |\nSee `Utils`.", at: "A.md")
+        let files = [source(""), source("", at: "Sources/Core/Utils/A.swift")]
         #expect(
-            RepositoryRules.unknownTargets(more) == ["Sources/Core/Utils is in no row of the table"]
+            RepositoryRules.unexplainedTargets(files, in: document) == ["A.md has no row for Utils"]
         )
-        #expect(RepositoryRules.unknownTargets(Array(full.dropLast())).count == 1)
     }
 
     @Test func differencesOfDependenciesAreFound() throws {

@@ -10,8 +10,14 @@ import Testing
         expectNone(try SourceTree.swiftFiles().flatMap(rule))
     }
 
-    @Test func targetsImportWhatTheTableAllows() throws {
-        try expectNone(ImportRules.forbiddenImports)
+    @Test func coreIsPure() throws {
+        expectNone(ImportRules.impurities(in: try SourceTree.swiftFiles()))
+    }
+
+    /// It runs as root.
+    @Test func theObserverLinksNoLibrary() throws {
+        let libraries = ImportRules.libraries(of: "pipam-observer", in: try SourceTree.swiftFiles())
+        #expect(libraries == ["CNetlink", "CSystemCalls", "Glibc", "Synchronization"])
     }
 
     @Test func noSourceImportsWhatItsLinkRefuses() throws {
@@ -22,15 +28,12 @@ import Testing
     }
 
     @Test func eachSystemModuleHasOneOwner() throws {
-        expectNone(ImportRules.sharedSystemModules(in: try SourceTree.swiftFiles()))
+        expectNone(ImportRules.sharedSystemModules(in: try SourceTree.files.get()))
     }
 
-    @Test func targetsAreThoseOfTheTable() throws {
-        expectNone(RepositoryRules.unknownTargets(try SourceTree.files.get()))
-    }
-
-    @Test func noTargetIsEmpty() throws {
-        expectNone(RepositoryRules.emptyTargets(try SourceTree.files.get()))
+    @Test func theArchitectureExplainsEveryTarget() throws {
+        let document = try #require(SourceTree.read("docs/development/ARCHITECTURE.md"))
+        expectNone(RepositoryRules.unexplainedTargets(try SourceTree.files.get(), in: document))
     }
 
     @Test func filesAreShort() throws { try expectNone(CodeRules.longFiles) }
