@@ -5,7 +5,8 @@ import PackageDescription
     #error("pipam is built on Debian only; use the container in .devcontainer")
 #endif
 
-// docs/development/ARCHITECTURE.md says what each target does, and which others it may import.
+// docs/development/ARCHITECTURE.md says what each target does. The lists here say what it may
+// import, and `make build-tests` has SwiftPM check that.
 
 // MARK: - Compiler settings
 
@@ -209,7 +210,7 @@ let agent: [Target] = [
         "Agent/StateStorage", "Problems", "Documents", "NodeEnrolment", "GuardedFiles", "Inventory",
         "Planning", "Records", "Zones", "ClusterState", "Consensus", "Control", "ControlServing",
         "HTTPClient", "Migration", "OpenSSL", "TerminalText", "Threads", "CSystemCalls",
-        "ProviderCatalog", "ProviderDescriptors", log),
+        "ProviderCatalog", "ProviderDescriptors", "InternationalNames", log),
     module(
         "Agent/AddressAllocation", "Problems", "StateStorage", "Inventory", "Planning",
         "ClusterState", "Threads", log, lifecycle),
@@ -245,13 +246,19 @@ let agent: [Target] = [
         "Agent/Imports", "Inventory", "Records", "Zones", "ClusterState", "ZoneFiles", "Control",
         "InternationalNames", "TerminalText", "Documents", "Workbooks", "XMLReading"),
     module(
+        "Agent/Monitor", "AgentStatus", "ClusterMembership", "ClusterState", "ConfigurationFiles",
+        "Consensus", "Control", "ControlServing", "DNSWire", "GuardedFiles", "HTTPClient",
+        "Inventory", "Nameserver", "NodeEnrolment", "Planning", "Problems", "Records",
+        "ResolverSetup", "Signing", "SmartProxy", "StateStorage", "TerminalText", "Threads",
+        "ZonePublishing", "Zones", log),
+    module(
         "Agent/Operations", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",
         "StateStorage", "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
         "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Consensus",
         "PeerConnections", "Nameserver", "Signing", "Control", "ControlServing",
-        "InternationalNames", "OpenSSL", "TerminalText", "Threads", "DNSWire", "Imports",
-        "SmartProxy", "HTTPClient", "ResolverSetup", "AddressTags", "ProxmoxGuests", "Bridging",
-        "ProviderCatalog", "ProviderDescriptors", log),
+        "InternationalNames", "OpenSSL", "TerminalText", "Threads", "Imports", "SmartProxy",
+        "HTTPClient", "ResolverSetup", "AddressTags", "ProxmoxGuests", "Bridging",
+        "ProviderCatalog", "ProviderDescriptors", "Monitor", log),
     module(
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
@@ -259,7 +266,7 @@ let agent: [Target] = [
         "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "Control", "ControlServing",
         "SmartProxy", "HTTPServer", "DNSWire", "WebServing", "OpenSSL", "TerminalText", "Threads",
         "AddressTags", "HardwareDatabase", "Planning", "NameserverOptions", "ProviderCatalog",
-        "ProviderDescriptors", log, lifecycle, unixSignals),
+        "ProviderDescriptors", "Monitor", log, lifecycle, unixSignals),
 ]
 
 let programs: [Target] = [
@@ -267,7 +274,8 @@ let programs: [Target] = [
         name: "pipam",
         dependencies: [
             "ConfigurationFiles", "NodeEnrolment", "GuestObservation", "AddressTags", "Operations",
-            "PipamAgent", "GuardedFiles", "Control", "ControlText", "TerminalText", argumentParser,
+            "PipamAgent", "GuardedFiles", "Control", "ControlText", "TerminalText", "NetBox",
+            "Planning", "ProviderDescriptors", "ZonePublishing", argumentParser,
         ],
         path: "Sources/Programs/pipam",
         swiftSettings: small),
@@ -351,7 +359,7 @@ let tests: [Target] = [
         "AgentStatus", "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory",
         "Records", "Zones", "ClusterState", "Proxmox", "HostNetwork", "Bridging", "Operations",
         "Migration", "TestSupport", "Control", "ControlServing", "ZonePublishing",
-        "AgentTestSupport", log),
+        "AgentTestSupport", "Monitor", log),
     suite(
         "Agent/ProvisioningTests", "Provisioning", "Inventory", "ClusterState", "SmartProxy",
         "AddressAllocation", "Planning", "StateStorage", "Threads", "AgentTestSupport"),
@@ -364,7 +372,8 @@ let tests: [Target] = [
         "Signing", "Control", "ControlText", "ControlServing", "OpenSSL", "Threads",
         "AgentTestSupport", "TestServers", "Consensus", "Nameserver", "ZoneFiles", "Proxmox",
         "TerminalText", "TestSupport", "HTTPClient", "ClusterMembership", "ConfigurationFiles",
-        "NodeEnrolment", "PeerConnections", "AddressAllocation", "Documents", "GuardedFiles", log),
+        "NodeEnrolment", "PeerConnections", "AddressAllocation", "Documents", "GuardedFiles",
+        "Monitor", "NetBox", log),
     suite(
         "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent", "Inventory",

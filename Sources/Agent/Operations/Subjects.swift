@@ -1,8 +1,10 @@
 package import AddressAllocation
 package import AgentStatus
 package import ClusterMembership
+import Control
 package import ControlServing
 package import Inventory
+package import Monitor
 package import SmartProxy
 package import StateStorage
 import Threads
@@ -63,11 +65,18 @@ package struct Subjects: Sendable {
             search.routes, zones.routes, zoneEdits.routes, records.routes, resolvers.routes,
             provisioning.routes, dnssec.routes, plans.routes, providers.routes, collection.routes,
             settings.routes, history.routes, undo.routes, backups.routes, clusterStatus.routes,
-            memberList.routes, members.routes, joins.routes, status.routes, health.routes,
+            memberList.routes, members.routes, joins.routes, statusRoutes,
             links.routes, muting.routes, notify.routes, resolverEdits.routes, providerList.routes,
             restores.routes,
         ]
         return Router(Array(routes.joined()), events: events, host: peers)
+    }
+
+    private var statusRoutes: [Route] {
+        [
+            Route(StatusAPI.status, status.status),
+            Route(StatusAPI.health, health.health, status: \.httpStatus),
+        ]
     }
 
     private var peers: Peers { .init(store: store, cluster: cluster, host: host) }
@@ -156,28 +165,16 @@ package struct Subjects: Sendable {
     var memberList: MemberListOperations { .init(store: store, peers: peers, cluster: cluster) }
     var members: MemberOperations { .init(store: store, peers: peers, cluster: cluster) }
     var joins: JoinOperations { .init(store: store, peers: peers, cluster: cluster) }
-    package var status: StatusOperations {
-        .init(peers: peers, parts: parts, survey: survey, backups: backupWatch)
-    }
-    package var health: HealthOperations {
-        .init(peers: peers, files: files, counters: counters, survey: survey)
-    }
+    package var status: StatusReport { .init(survey, backups: backupWatch) }
+    package var health: HealthCheck { .init(survey) }
     var links: LinkOperations { .init(webLinks: webLinks) }
     var notify: NotifyOperations { .init(host: peers.nodeName, files: files, webLinks: webLinks) }
-    package var metrics: AgentMetrics {
-        .init(
-            store: store, cluster: cluster, counters: counters, signing: signing,
-            comparison: comparison, proxyLog: proxyLog, survey: survey, health: health,
-            backups: backupWatch)
-    }
+    package var metrics: AgentMetrics { .init(survey, proxyLog: proxyLog, backups: backupWatch) }
     package var survey: ProblemSurvey {
         .init(
-            store: store, peers: peers, cluster: cluster, files: files, parts: parts,
-            reconcilers: reconcilers, counters: counters, signing: signing, comparison: comparison,
-            diagnosis: diagnosis, clusterCheck: clusterCheck, hints: network.hints)
-    }
-    var clusterCheck: ClusterCheck {
-        .init(store: store, cluster: cluster, files: files, parts: parts, onlineHosts: onlineHosts)
+            peers: peers, files: files, parts: parts, reconcilers: reconcilers, counters: counters,
+            signing: signing, comparison: comparison, hints: network.hints,
+            onlineHosts: onlineHosts)
     }
     var diagnosis: GuestDiagnosis { .init(files: files, parts: parts) }
     var newDomains: NewDomainCheck { .init(store: store, isOn: network.asksResolvers) }

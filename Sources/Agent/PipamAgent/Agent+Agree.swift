@@ -1,4 +1,3 @@
-import Nameserver
 import AddressAllocation
 import AgentStatus
 import ClusterMembership
@@ -7,6 +6,8 @@ import ConfigurationFiles
 import ControlServing
 import GuestObservation
 import Logging
+import Monitor
+import Nameserver
 import Operations
 import Problems
 import ServiceLifecycle

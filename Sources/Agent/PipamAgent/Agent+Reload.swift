@@ -1,13 +1,14 @@
-import StateStorage
 import AddressAllocation
 import AgentStatus
 import ClusterMembership
 import ClusterState
 import ConfigurationFiles
 import Logging
+import Monitor
 import Operations
 import Problems
 import ServiceLifecycle
+import StateStorage
 import Threads
 
 /// How the agent reads its configuration again.

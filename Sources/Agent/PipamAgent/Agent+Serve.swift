@@ -5,6 +5,7 @@ import ConfigurationFiles
 import Consensus
 import GuestObservation
 import Logging
+import Monitor
 import Nameserver
 import Operations
 import ServiceLifecycle

@@ -4,6 +4,7 @@ import ClusterMembership
 import ConfigurationFiles
 import GuestObservation
 import Logging
+import Monitor
 import Nameserver
 import Operations
 import ServiceLifecycle

@@ -1,5 +1,6 @@
 import HardwareDatabase
 import Inventory
+import Monitor
 import Operations
 
 extension DeviceHints {

@@ -7,6 +7,7 @@ import Synchronization
 import Testing
 
 @testable import AgentTestSupport
+@testable import Monitor
 @testable import Operations
 
 /// Three days of running without a backup are a problem.

@@ -15,6 +15,7 @@ import Testing
 @testable import AgentTestSupport
 @testable import ClusterMembership
 @testable import Consensus
+@testable import Monitor
 @testable import Operations
 
 /// The problems of a member. Its runtime is a real one without peers; the test sets the members,
@@ -68,7 +69,8 @@ import Testing
     }
 
     private func problems(at seconds: UInt64? = nil) async -> [Problem] {
-        await agent.control.clusterCheck.clusterProblems(facts, nowSeconds: seconds ?? agent.now)
+        await agent.control.survey.clusterCheck.clusterProblems(
+            facts, nowSeconds: seconds ?? agent.now)
     }
 
     private func codes(at seconds: UInt64? = nil) async -> [ProblemCode] {
@@ -154,7 +156,8 @@ import Testing
             let silence = Duration.seconds(seconds)
             let silent = [member(2).node: silence, member(3).node: silence]
             runtime.silent.withLock { $0 = silent }
-            let found = await agent.control.clusterCheck.silentMembers(facts, nowSeconds: agent.now)
+            let found = await agent.control.survey.clusterCheck.silentMembers(
+                facts, nowSeconds: agent.now)
             #expect(found.map(\.code) == wanted)
         }
     }

@@ -1,10 +1,12 @@
 import ClusterState
 import Control
 import Inventory
+import StateStorage
 import Synchronization
 import Testing
 
 @testable import AgentTestSupport
+@testable import Monitor
 @testable import Operations
 @testable import ResolverSetup
 

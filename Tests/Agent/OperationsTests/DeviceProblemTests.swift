@@ -5,6 +5,7 @@ import Problems
 import Testing
 
 @testable import AgentTestSupport
+@testable import Monitor
 @testable import Operations
 
 /// Notices about devices begin with what is heard, and end with time.

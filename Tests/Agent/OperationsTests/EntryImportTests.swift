@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import Inventory
 import Records
+import StateStorage
 import TestSupport
 import Testing
 import Zones

@@ -10,6 +10,7 @@ import Zones
 
 @testable import AgentStatus
 @testable import AgentTestSupport
+@testable import Monitor
 @testable import Operations
 @testable import ZonePublishing
 

@@ -9,6 +9,7 @@ import Testing
 
 @testable import AgentStatus
 @testable import AgentTestSupport
+@testable import Monitor
 @testable import Operations
 
 /// The problems and checks that follow from the agent's parts and the replicated state.

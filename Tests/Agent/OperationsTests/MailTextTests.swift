@@ -3,6 +3,7 @@ import Foundation
 import Testing
 
 @testable import HTTPClient
+@testable import Monitor
 @testable import Operations
 @testable import Problems
 

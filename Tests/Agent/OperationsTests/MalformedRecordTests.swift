@@ -6,6 +6,7 @@ import StateStorage
 import Testing
 
 @testable import AgentTestSupport
+@testable import Monitor
 @testable import Operations
 @testable import ZonePublishing
 

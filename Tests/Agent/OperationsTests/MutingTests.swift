@@ -6,6 +6,7 @@ import Problems
 import Testing
 
 @testable import AgentTestSupport
+@testable import Monitor
 @testable import Operations
 
 /// A mute hides what the operator has seen, and nothing else.

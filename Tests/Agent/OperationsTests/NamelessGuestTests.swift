@@ -8,6 +8,7 @@ import TerminalText
 import Testing
 
 @testable import AgentTestSupport
+@testable import Monitor
 @testable import Operations
 
 /// Every running guest without a name is told of, unless somebody chose that.

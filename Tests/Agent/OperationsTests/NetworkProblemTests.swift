@@ -1,4 +1,5 @@
 import ClusterState
+@testable import Monitor
 @testable import Operations
 import Inventory
 import Problems

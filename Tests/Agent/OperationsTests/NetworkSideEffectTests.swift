@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import ControlText
 import Inventory
+import Monitor
 import Testing
 
 @testable import AgentTestSupport

@@ -5,6 +5,7 @@ import Problems
 import Proxmox
 import Testing
 
+@testable import Monitor
 @testable import Operations
 
 @testable import AgentTestSupport

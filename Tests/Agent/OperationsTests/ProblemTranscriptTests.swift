@@ -4,6 +4,7 @@ import TerminalText
 import Testing
 
 @testable import ControlText
+@testable import Monitor
 @testable import Operations
 @testable import Problems
 

@@ -5,6 +5,7 @@ import ControlText
 import Problems
 import Testing
 
+@testable import Monitor
 @testable import Operations
 
 /// What a host shows of the leader's problems.

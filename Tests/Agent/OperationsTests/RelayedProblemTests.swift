@@ -7,6 +7,7 @@ import TerminalText
 import Testing
 
 @testable import ControlText
+@testable import Monitor
 @testable import Operations
 @testable import ZonePublishing
 

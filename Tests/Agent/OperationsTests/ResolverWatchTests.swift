@@ -1,6 +1,8 @@
 import ClusterState
 import Control
 import Inventory
+import Monitor
+import StateStorage
 import Testing
 
 @testable import AgentTestSupport

@@ -2,9 +2,11 @@ import ClusterState
 import Control
 import ControlText
 import Inventory
+import StateStorage
 import Testing
 
 @testable import AgentTestSupport
+@testable import Monitor
 @testable import Operations
 
 /// The names of a home with the guests proxy at 10.0.0.1 and films at 10.0.0.2.

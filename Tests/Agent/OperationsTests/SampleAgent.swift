@@ -10,6 +10,7 @@ import ZonePublishing
 
 @testable import AgentStatus
 @testable import AgentTestSupport
+@testable import Monitor
 @testable import Operations
 
 /// An agent of one node that has read Proxmox, answers DNS and has nothing to complain of.

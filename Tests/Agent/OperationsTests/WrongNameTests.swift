@@ -7,6 +7,7 @@ import Testing
 import Zones
 
 @testable import AgentTestSupport
+@testable import Monitor
 @testable import Operations
 
 /// Edits and imports of records after which a name would give a wrong answer.

@@ -4,6 +4,7 @@ import ConfigurationFiles
 import Control
 import ControlServing
 import Inventory
+import Monitor
 import NodeEnrolment
 import StateStorage
 import TerminalText

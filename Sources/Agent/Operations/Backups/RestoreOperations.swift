@@ -3,6 +3,7 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Monitor
 import Problems
 import StateStorage
 import TerminalText

@@ -2,7 +2,9 @@ import Bridging
 package import ClusterState
 package import Control
 package import Inventory
+import Monitor
 import Problems
+import StateStorage
 
 /// Host-local advice for claims in one network: addresses to avoid that the replicated state does
 /// not know of, warnings for the operator, and the network settings for a new guest.

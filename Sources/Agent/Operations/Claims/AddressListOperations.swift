@@ -4,6 +4,8 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Monitor
+import StateStorage
 
 /// Lists the addresses in use and the claims.
 struct AddressListOperations: Sendable {

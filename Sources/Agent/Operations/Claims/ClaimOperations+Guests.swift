@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import StateStorage
 
 /// Claims that are for a certain guest.
 extension ClaimOperations {

@@ -1,6 +1,7 @@
 import ClusterState
 import Control
 import Inventory
+import StateStorage
 
 /// Claims for a name that a guest has already.
 extension ClaimOperations {

@@ -1,4 +1,5 @@
 import AddressAllocation
+import ClusterMembership
 import ClusterState
 import Control
 import ControlServing

@@ -2,6 +2,8 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Monitor
+import StateStorage
 
 /// What holders of Proxmox's API tokens may claim.
 extension ClaimOperations {

@@ -1,7 +1,9 @@
-import Problems
 import Bridging
 import ClusterState
 import Inventory
+import Monitor
+import Problems
+import StateStorage
 
 extension NICProposal.Question {
     /// What the state knows of a network, for the NIC of a new guest there.

@@ -4,8 +4,10 @@ import ClusterState
 import Consensus
 import Control
 import ControlServing
+import Monitor
 import NodeEnrolment
 import Problems
+import StateStorage
 
 /// Reports the state of the cluster as this node sees it.
 struct ClusterStatusOperations: Sendable {

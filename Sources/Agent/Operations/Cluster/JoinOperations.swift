@@ -7,6 +7,7 @@ import GuardedFiles
 import Inventory
 import NodeEnrolment
 import PeerConnections
+import StateStorage
 import Synchronization
 
 /// Makes join tokens, and joins a cluster with one.

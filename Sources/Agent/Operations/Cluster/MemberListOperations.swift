@@ -3,6 +3,7 @@ import ClusterState
 import Consensus
 import Control
 import ControlServing
+import StateStorage
 
 /// Lists the members of the cluster.
 struct MemberListOperations: Sendable {

@@ -3,6 +3,7 @@ import ClusterMembership
 import ClusterState
 import Consensus
 import Control
+import Monitor
 import NodeEnrolment
 import Problems
 import StateStorage

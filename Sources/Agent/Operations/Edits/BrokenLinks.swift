@@ -1,5 +1,6 @@
 import Inventory
 import Records
+import StateStorage
 import Zones
 
 extension ZoneSet {

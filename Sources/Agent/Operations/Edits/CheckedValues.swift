@@ -45,13 +45,3 @@ extension IPAddress {
         return (address, prefixed?.prefixLength)
     }
 }
-
-extension RoutingDomain {
-    /// The pipamctl arguments that select this routing domain; empty for the global one.
-    var option: [String] { self == .global ? [] : ["--routing-domain", name] }
-}
-
-extension ScopedAddress {
-    /// The address and its routing domain as pipamctl arguments.
-    var arguments: [String] { ["\(address)"] + routingDomain.option }
-}

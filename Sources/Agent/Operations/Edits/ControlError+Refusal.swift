@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import Problems
 import Records
+import StateStorage
 
 extension ControlError {
     /// The error for a refused edit of guests, entries, records, zones, networks or keys.

@@ -1,5 +1,6 @@
 import Control
 import Problems
+import StateStorage
 
 /// Refuses words that would be stored as values, although their author meant something else.
 enum LiteralWords {

@@ -2,6 +2,7 @@ import ClusterState
 import Inventory
 import ProviderCatalog
 import ProviderDescriptors
+import StateStorage
 
 extension ClusterSettings {
     /// A warning for each DNS provider whose settings exclude a domain that an added network has

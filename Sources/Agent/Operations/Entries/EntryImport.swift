@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import Imports
 import Inventory
+import Monitor
 import Records
 import Zones
 

@@ -1,3 +1,4 @@
+import ClusterMembership
 import ClusterState
 import Control
 import Imports

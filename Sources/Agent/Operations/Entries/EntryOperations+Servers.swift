@@ -3,6 +3,8 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Monitor
+import StateStorage
 
 extension EntryOperations {
     /// How long the answer to an edit waits for IPAM servers.

@@ -1,9 +1,12 @@
 import AddressAllocation
+import ClusterMembership
 import ClusterState
 import Control
 import ControlServing
 import Imports
 import Inventory
+import Monitor
+import StateStorage
 
 /// Edits, imports and exports entries: the addresses that the operator keeps for non-guests.
 struct EntryOperations: Sendable {
@@ -270,14 +273,6 @@ extension OwnEntry {
 }
 
 extension ReplicatedState {
-    /// Puts an address into `domain`. The default is the global routing domain, unless only
-    /// networks of one other contain the address.
-    func scoped(_ address: IPAddress, in domain: RoutingDomain?) -> ScopedAddress {
-        if let domain { return ScopedAddress(address, in: domain) }
-        let domains = networks.routingDomains(of: address)
-        return ScopedAddress(address, in: domains.count == 1 ? domains.first ?? .global : .global)
-    }
-
     fileprivate func entryAddress(_ text: String, _ domain: String?) throws(ControlError)
         -> ScopedAddress
     {

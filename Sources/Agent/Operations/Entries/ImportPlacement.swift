@@ -2,7 +2,9 @@ import ClusterState
 import Control
 import Imports
 import Inventory
+import Monitor
 import Problems
+import StateStorage
 
 /// Decides which rows of a list count for each address, and which entries they move. Rows are left
 /// out where they would put one device's name, MAC address or note on another.

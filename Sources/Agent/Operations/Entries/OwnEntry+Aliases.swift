@@ -1,6 +1,7 @@
 import ClusterState
 import Control
 import Inventory
+import StateStorage
 
 extension OwnEntry {
     /// Adds and removes the aliases that a request names. The entry has its new name already.

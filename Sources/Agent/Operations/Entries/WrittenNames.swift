@@ -1,6 +1,7 @@
 import ClusterState
 import Imports
 import Inventory
+import Monitor
 import Records
 import Zones
 

@@ -5,6 +5,7 @@ import ConfigurationFiles
 import Control
 import ControlServing
 import Problems
+import StateStorage
 
 /// Reads all guests from Proxmox on request.
 struct CollectOperations: Sendable {

@@ -1,6 +1,7 @@
 import ClusterState
 import Control
 import Inventory
+import Monitor
 
 extension GuestAnswer.Heard {
     /// An address seen in a VM's traffic, as the API shows it.

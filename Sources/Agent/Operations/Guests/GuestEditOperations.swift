@@ -2,7 +2,9 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Monitor
 import Problems
+import StateStorage
 import Zones
 
 /// Sets guests' names and addresses, and hides and forgets guests.

@@ -1,13 +1,15 @@
 import AddressTags
-import ClusterMembership
-import ConfigurationFiles
-import ProxmoxGuests
 import AgentStatus
+import ClusterMembership
 import ClusterState
+import ConfigurationFiles
 import Control
 import ControlServing
 import Inventory
+import Monitor
 import Problems
+import ProxmoxGuests
+import StateStorage
 import Zones
 
 /// Lists and shows guests, also for Ansible and Prometheus.

@@ -2,9 +2,11 @@ import AgentStatus
 import ClusterState
 import Control
 import Inventory
+import Monitor
 import Planning
 import Problems
 import Records
+import StateStorage
 import Zones
 
 /// Builds the answer about one guest.
@@ -257,21 +259,6 @@ extension GivenName {
         switch self {
         case .full(let full): full == name
         case .label(let label): name.parent.flatMap(label.name) == name
-        }
-    }
-}
-
-extension GuestAddress.Origin {
-    /// How the address became known, as a phrase.
-    var sentence: String {
-        switch self {
-        case .cloudInit: "the cloud-init settings in Proxmox"
-        case .configured: "the guest's configuration or the IPAM in Proxmox"
-        case .agent: "the guest agent"
-        case .host: "the host that runs it"
-        case .neighbour: "the neighbour table of its host"
-        case .heard: "the traffic on its port"
-        case .assigned: commandAdvice(onPage: "set by you", "`pipamctl guest set`")
         }
     }
 }

@@ -1,6 +1,7 @@
 import ClusterState
 import Inventory
 import Records
+import StateStorage
 import Zones
 
 extension GuestEntry {

@@ -3,6 +3,7 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import StateStorage
 
 /// Lists Proxmox's hosts, and their bridges with the guests on them.
 struct HostOperations: Sendable {

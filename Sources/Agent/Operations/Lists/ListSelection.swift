@@ -1,6 +1,7 @@
 import ClusterState
 import Control
 import Inventory
+import Monitor
 import Zones
 
 /// Decides which guests, addresses and records a `ListFilter` selects in one state.

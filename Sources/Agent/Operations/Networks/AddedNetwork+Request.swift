@@ -1,9 +1,11 @@
 import ClusterState
 import Control
+import ControlServing
 import Imports
 import InternationalNames
 import Inventory
 import Records
+import StateStorage
 
 extension AddedNetwork {
     /// Applies the fields that a request sets. Throws for invalid or inconsistent values.
@@ -37,7 +39,7 @@ extension AddedNetwork {
             network.zone = text.isEmpty ? nil : text
         }
         if let text = request.searchDomain {
-            network.domain = text.isEmpty ? nil : try Self.domain(text).undotted
+            network.domain = text.isEmpty ? nil : try DomainName.checkedGuestDomain(text).undotted
         }
     }
 
@@ -50,23 +52,7 @@ extension AddedNetwork {
             throw .invalid(
                 "a network cannot have both a domain and no names", remedy: "give one of the two")
         }
-        names = .inDomain(try Self.domain(domain))
-    }
-
-    static func domain(_ domain: String) throws(ControlError) -> DomainName {
-        try ControlError.refuseWords(in: domain)
-        let ascii = (try? InternationalName.ascii(domain)) ?? domain
-        guard case .success = GivenName.read(ascii),
-            let name = DomainName(ascii.asciiLowercased),
-            ![DomainName.inAddrArpa, .ip6Arpa].contains(where: {
-                name.isAtOrBelow($0) || $0.isAtOrBelow(name)
-            })
-        else {
-            throw .invalid(
-                "\"\(domain)\" is not a domain for guests' names",
-                remedy: "give one such as lab.example.com")
-        }
-        return name
+        names = .inDomain(try .checkedGuestDomain(domain))
     }
 
     private func check() throws(ControlError) {

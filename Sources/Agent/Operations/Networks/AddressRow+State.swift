@@ -3,6 +3,7 @@ package import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Monitor
 import Records
 import TerminalText
 import Zones

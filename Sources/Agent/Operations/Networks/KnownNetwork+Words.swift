@@ -4,15 +4,6 @@ import Inventory
 import Problems
 
 extension KnownNetwork {
-    /// Its name, or else its prefix.
-    var handle: String { network.name ?? "\(network.prefix)" }
-
-    /// The `pipamctl network set` command for this network, to which the caller appends options.
-    var setCommand: ShellCommand {
-        let scope = network.name == nil ? network.routingDomain.option : []
-        return "pipamctl network set \(handle) \(words: scope)"
-    }
-
     /// Tells the user where values of this origin are set, such as a section of the settings file.
     ///
     /// - Parameter path: the settings file.
@@ -38,14 +29,6 @@ extension KnownNetwork {
             return NetworkOrigin(
                 kind: .init(origin), place: place(of: origin, path: path), fields: fields)
         }
-    }
-}
-
-extension NetworkResolver {
-    /// The command that changes a guest's network, even if no list has it, as with a /32 address.
-    func setCommand(for pool: ClaimPool) -> ShellCommand {
-        let isKnown = (listed + stated(overlapping: pool)).contains { $0.network.pool == pool }
-        return "\(stated(pool).setCommand) \(words: isKnown ? [] : ["--allow-unknown"])"
     }
 }
 

@@ -1,9 +1,10 @@
 package import AddressAllocation
 import AgentStatus
 import ClusterMembership
-import ConfigurationFiles
 package import ClusterState
+import ConfigurationFiles
 package import Inventory
+package import Monitor
 
 /// Host-local network data that is not replicated, and the means to probe and scan for devices.
 package struct LocalNetwork: Sendable {
@@ -25,16 +26,4 @@ package struct LocalNetwork: Sendable {
     package var hints = DeviceHints()
     let inquiry = RouterInquiry()
     let probeMemory = ProbeMemory()
-}
-
-extension SettingsProposer? {
-    /// What this host's settings say of networks, beside what the cluster knows.
-    var networkFile: NetworkFile {
-        var file = NetworkFile()
-        let configuration = self?.loaded.configuration
-        file.path = settingsPath
-        file.foreman = configuration?.smartProxy?.networks ?? []
-        file.probes = configuration?.networkProbes ?? [:]
-        return file
-    }
 }

@@ -1,7 +1,9 @@
 import ClusterState
 import Control
 import Inventory
+import Monitor
 import Problems
+import StateStorage
 
 extension NetworkEdit {
     /// Throws if the change gives new guests a gateway that cannot work. It judges only what the

@@ -1,6 +1,8 @@
 import ClusterState
 import Control
 import Inventory
+import Monitor
+import StateStorage
 import Zones
 
 // Who decides the names of a network's guests: the command, or the settings file.
@@ -91,9 +93,4 @@ extension NetworkEdit {
                 + (rules.isEmpty
                     ? commandHint(", or run \(known.setCommand) with --domain or --no-names") : ""))
     }
-}
-
-extension KnownNetwork {
-    /// Its search domain, if guests could be named in it.
-    var writtenDomain: DomainName? { network.domain.flatMap { try? AddedNetwork.domain($0) } }
 }

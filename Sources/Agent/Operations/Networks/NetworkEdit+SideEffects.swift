@@ -1,6 +1,8 @@
 import ClusterState
 import Control
 import Inventory
+import Monitor
+import StateStorage
 import TerminalText
 
 // Warnings about what the change of a network does besides what was asked.

@@ -4,6 +4,8 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Monitor
+import StateStorage
 import Zones
 
 /// Declares, changes and removes networks.

@@ -1,6 +1,7 @@
 import ClusterState
 import Control
 import Inventory
+import StateStorage
 
 extension ClaimPool {
     /// Finds the network that a request names by its prefix or its name.

@@ -4,6 +4,8 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Monitor
+import StateStorage
 
 /// Lists networks and their addresses.
 struct NetworkOperations: Sendable {

@@ -2,7 +2,9 @@ import ClusterState
 import Control
 import Imports
 import Inventory
+import Monitor
 import Problems
+import StateStorage
 
 /// Says how to keep claims out of ranges: those that somebody has given in place of single
 /// addresses, and the pools in a DHCP server's settings.

@@ -1,8 +1,11 @@
+import ClusterMembership
 import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Monitor
 import ResolverSetup
+import StateStorage
 
 /// Scans networks for devices in steps, so that the caller can show the progress and no host has to
 /// remember a scan.

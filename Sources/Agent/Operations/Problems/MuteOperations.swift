@@ -1,8 +1,10 @@
 import AgentStatus
 import Control
 import ControlServing
+import Monitor
 import Nameserver
 import Problems
+import StateStorage
 
 /// Lists, mutes and unmutes problems.
 struct MuteOperations: Sendable {

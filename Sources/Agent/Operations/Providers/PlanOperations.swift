@@ -3,7 +3,9 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Monitor
 import Planning
+import StateStorage
 import ZonePublishing
 import Zones
 

@@ -6,6 +6,7 @@ import Consensus
 import Control
 import ControlServing
 import Inventory
+import Monitor
 import NodeEnrolment
 import Planning
 import Problems

@@ -4,6 +4,7 @@ import Inventory
 import Planning
 import ProviderCatalog
 import ProviderDescriptors
+import StateStorage
 import ZonePublishing
 
 // Providers that left the configuration. Their records stay until a person removes them.

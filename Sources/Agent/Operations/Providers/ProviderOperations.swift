@@ -5,6 +5,7 @@ import ControlServing
 import Planning
 import Problems
 import Records
+import StateStorage
 import ZonePublishing
 
 /// Adopts, reconciles and removes entries at providers, and pauses writing to them.

@@ -4,6 +4,7 @@ import ControlServing
 import Inventory
 import Records
 import SmartProxy
+import StateStorage
 import Zones
 
 /// Lists the records and addresses that the Smart Proxy has made for Foreman's hosts.

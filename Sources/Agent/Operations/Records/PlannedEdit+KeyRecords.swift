@@ -3,6 +3,7 @@ import Control
 import Inventory
 import Problems
 import Records
+import StateStorage
 import TerminalText
 import Zones
 

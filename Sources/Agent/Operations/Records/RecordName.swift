@@ -3,6 +3,7 @@ import Control
 import Inventory
 import Problems
 import Records
+import StateStorage
 import Zones
 
 /// The name in a request, and the zone that it belongs to.

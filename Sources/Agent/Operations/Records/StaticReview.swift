@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import Inventory
 import Records
+import StateStorage
 import Zones
 
 /// The effects of a change of static records, before it is made.

@@ -4,6 +4,7 @@ import InternationalNames
 import Inventory
 import Records
 import ResolverSetup
+import StateStorage
 import Zones
 
 /// Asks this host's resolvers whether a domain that an edit adds is in use already.

@@ -1,6 +1,7 @@
 import ClusterState
 import Control
 import Inventory
+import Monitor
 import Problems
 import ResolverSetup
 

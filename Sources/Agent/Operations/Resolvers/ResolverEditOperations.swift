@@ -3,6 +3,7 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Monitor
 import ResolverSetup
 
 /// Changes which resolvers are watched.
@@ -71,8 +72,4 @@ extension Endpoint {
         }
         self.init(address: address, port: server.port)
     }
-}
-
-extension WatchedResolver {
-    var server: NameServerEndpoint { .init(address: "\(endpoint.address)", port: endpoint.port) }
 }

@@ -7,6 +7,7 @@ import Inventory
 import NodeEnrolment
 import Records
 import ResolverSetup
+import StateStorage
 import Threads
 import Zones
 

@@ -1,7 +1,9 @@
 import AgentStatus
+import ClusterMembership
 import ClusterState
 import Control
 import Inventory
+import Monitor
 import Problems
 import Records
 import ResolverSetup

@@ -4,7 +4,9 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Monitor
 import Records
+import StateStorage
 import Zones
 
 /// Searches guests, addresses, networks, hosts and records for a text.

@@ -163,10 +163,3 @@ extension HeldSettings {
             addresses: addresses)
     }
 }
-
-extension SettingsProposer? {
-    /// The file with the settings of names and networks, for messages.
-    var settingsPath: String {
-        map { $0.loaded.shared?.file.path ?? $0.path } ?? "the settings file"
-    }
-}

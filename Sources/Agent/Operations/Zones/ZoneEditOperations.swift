@@ -4,6 +4,7 @@ import ControlServing
 import Imports
 import Inventory
 import Records
+import StateStorage
 import TerminalText
 import Zones
 

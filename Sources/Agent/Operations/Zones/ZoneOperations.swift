@@ -4,7 +4,9 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
+import Monitor
 import Records
+import StateStorage
 import Zones
 
 /// Lists zones and records, with their state at the providers.

@@ -1,7 +1,8 @@
 import ConfigurationFiles
 package import Control
-import Operations
 import Logging
+import Monitor
+import Operations
 
 /// The commands of `pipam` about providers, which work with or without a running agent.
 package enum ProviderVerbs {

@@ -3,6 +3,7 @@ import ClusterMembership
 import ClusterState
 import ConfigurationFiles
 import Inventory
+import Monitor
 import NodeEnrolment
 import Operations
 import Problems

@@ -1,10 +1,11 @@
 import AgentStatus
 import ConfigurationFiles
 import Control
-import Operations
 import ControlServing
 import Inventory
 import Logging
+import Monitor
+import Operations
 import Problems
 import ServiceLifecycle
 import Threads

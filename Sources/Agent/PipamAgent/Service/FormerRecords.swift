@@ -6,6 +6,7 @@ import Control
 import GuardedFiles
 import Inventory
 import Logging
+import Monitor
 import NodeEnrolment
 import Operations
 import Problems

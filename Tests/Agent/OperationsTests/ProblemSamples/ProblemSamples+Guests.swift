@@ -5,6 +5,7 @@ import Testing
 
 @testable import AgentTestSupport
 @testable import ClusterState
+@testable import Monitor
 @testable import Operations
 @testable import Proxmox
 

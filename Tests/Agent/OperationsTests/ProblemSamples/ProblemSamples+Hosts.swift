@@ -12,6 +12,7 @@ import Testing
 
 @testable import AgentStatus
 @testable import ClusterMembership
+@testable import Monitor
 @testable import Operations
 @testable import Proxmox
 

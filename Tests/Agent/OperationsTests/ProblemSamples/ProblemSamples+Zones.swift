@@ -11,6 +11,7 @@ import Testing
 @testable import AddressAllocation
 @testable import AgentStatus
 @testable import Nameserver
+@testable import Monitor
 @testable import Operations
 @testable import ZonePublishing
 

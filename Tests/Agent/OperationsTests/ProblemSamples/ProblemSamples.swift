@@ -4,6 +4,7 @@ import Inventory
 import Problems
 import Testing
 
+@testable import Monitor
 @testable import Operations
 
 /// Problems of every code, made by the functions that the agent uses.

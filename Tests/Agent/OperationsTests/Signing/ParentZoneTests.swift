@@ -8,6 +8,7 @@ import Signing
 import Testing
 import Zones
 
+@testable import Monitor
 @testable import Operations
 
 /// What the owner of a signed zone is told about its parent.

@@ -15,6 +15,7 @@ import Threads
 import Zones
 
 @testable import AgentTestSupport
+@testable import Monitor
 @testable import Operations
 @testable import ZonePublishing
 

@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import Problems
 
+@testable import Monitor
 @testable import Operations
 
 /// Snapshot and restore change no answer, and the state does not grow in a world that does not.

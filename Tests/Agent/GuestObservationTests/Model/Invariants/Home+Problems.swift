@@ -3,6 +3,7 @@ import Control
 import Inventory
 import Problems
 
+@testable import Monitor
 @testable import Operations
 
 /// A world in order has no problem, and each problem's action ends it.

@@ -6,6 +6,7 @@ import Problems
 import Records
 import Zones
 
+@testable import Monitor
 @testable import Operations
 
 /// What DNS and `pipamctl status` say at one moment.

@@ -10,6 +10,7 @@ import Testing
 import Zones
 
 @testable import AgentTestSupport
+@testable import Monitor
 @testable import Operations
 @testable import GuestObservation
 
