@@ -260,6 +260,9 @@ let agent: [Target] = [
         "HTTPClient", "ResolverSetup", "AddressTags", "ProxmoxGuests", "Bridging",
         "ProviderCatalog", "ProviderDescriptors", "Monitor", log),
     module(
+        "Agent/Installer", "Problems", "Control", "ControlText", "ResolverSetup", "ProxmoxGuests",
+        "GuardedFiles", "Inventory", "Sockets", "TerminalText"),
+    module(
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
         "GuestObservation", "Provisioning", "Operations", "GuardedFiles", "Inventory", "Records",
@@ -282,8 +285,8 @@ let programs: [Target] = [
     .executableTarget(
         name: "pipamctl",
         dependencies: [
-            "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles", "Sockets",
-            "Problems", "ProxmoxGuests", "TerminalText", argumentParser,
+            "Installer", "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles",
+            "Problems", "TerminalText", argumentParser,
         ],
         path: "Sources/Programs/pipamctl", swiftSettings: small),
     // This program runs as root, so it links as little code as possible.
@@ -458,8 +461,9 @@ let tests: [Target] = [
     suite(
         "Serve/SmartProxyTests", "SmartProxy", "Inventory", "HTTPServer", "HTTPClient", "OpenSSL",
         "TestServers", log),
-    // Tests `pipamctl setup`, and checks the manual's examples against the programs.
-    suite("Programs/SetupTests", "Control", "Inventory", "pipamctl", "TestServers", argumentParser),
+    suite("Agent/InstallerTests", "Installer", "Control", "Inventory"),
+    // Tests `pipamctl`'s arguments, and checks the manual's examples against the programs.
+    suite("Programs/SetupTests", "Control", "Installer", "pipamctl", "TestServers", argumentParser),
     // The whole cluster in one process, with virtual time and injected faults.
     .target(
         name: "Simulation",

@@ -8,9 +8,9 @@ from parts import LONG, PLAIN, QUICK, ROOT, SLOW_TESTS, SYSTEM, Suite
 # These start no server and do not sleep.
 QUICK_TARGETS = """
     AddressAllocationTests ClusterMembershipTests ClusterStateTests ConfigurationFilesTests
-    DNSWireTests ForeignZonesTests ImportsTests InternationalNamesTests InventoryTests
-    OpenSSLTests PlanningTests ProblemsTests ProvisioningTests RecordsTests ResolverSetupTests
-    SimulationTests TidyTests WebServingTests ZonesTests
+    DNSWireTests ForeignZonesTests ImportsTests InstallerTests InternationalNamesTests
+    InventoryTests OpenSSLTests PlanningTests ProblemsTests ProvisioningTests RecordsTests
+    ResolverSetupTests SimulationTests TidyTests WebServingTests ZonesTests
 """.split()
 # The same within another target.
 QUICK_WITHIN = [

@@ -1,10 +1,10 @@
-import Control
+package import Control
 import Glibc
 import GuardedFiles
 import TerminalText
 
 /// Reads a secret that must not be on a command line. No error quotes it.
-enum SecretInput {
+package enum SecretInput {
     /// Enough for a secret with some empty lines before it.
     private static let maximumOctets = 4096
     /// The longest file that has more than the secret.
@@ -12,7 +12,7 @@ enum SecretInput {
 
     /// Returns the first non-empty line of a file, without white space. Reads standard input if
     /// `path` is `nil`.
-    static func read(_ path: String?) throws(ControlError) -> String {
+    package static func read(_ path: String?) throws(ControlError) -> String {
         let place = path ?? "standard input"
         let file = path.map { open($0, O_RDONLY | O_CLOEXEC) } ?? STDIN_FILENO
         guard file >= 0 else { throw failure(place, errno) }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Control
 import ControlText
+import Installer
 
 /// `pipamctl cluster`
 struct Cluster: AsyncParsableCommand {

@@ -2,6 +2,7 @@ import Glibc
 import ArgumentParser
 import Control
 import ControlText
+import Installer
 import TerminalText
 
 /// The program `pipamctl`: shows and controls a running agent. See pipamctl(8).
@@ -69,8 +70,18 @@ struct Pipamctl: AsyncParsableCommand {
             } else {
                 try command.run()
             }
+        } catch let end as EarlyEnd {
+            exit(withError: exitCode(after: end))
         } catch {
             exit(withError: error)
+        }
+    }
+
+    private static func exitCode(after end: EarlyEnd) -> ExitCode {
+        switch end {
+        case .dryRun: .success
+        case .failed: .failure
+        case .needsAttention: CommonOptions.attention
         }
     }
 

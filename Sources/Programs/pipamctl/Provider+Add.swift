@@ -1,5 +1,5 @@
 import ArgumentParser
-import Control
+import Installer
 
 /// The option that gives a provider's secret.
 struct SecretOption: ParsableArguments {
@@ -89,9 +89,11 @@ extension Provider.Add {
         @OptionGroup var options: ProviderOptions
 
         func run() async throws {
-            var request = ProviderRequest(.powerDNS, at: url, secret, trust: trust)
+            var request = ProviderRequest(
+                .powerDNS, at: url, secretFile: secret.secretFile, caFile: trust.caFile,
+                fingerprint: trust.fingerprint)
             request.addedZones = zones.added
-            try await request.run(options)
+            try await request.run(options.session)
         }
     }
 
@@ -122,11 +124,11 @@ extension Provider.Add {
         @OptionGroup var options: ProviderOptions
 
         func run() async throws {
-            var request = ProviderRequest(.dynamicUpdate, at: server, secret)
+            var request = ProviderRequest(.dynamicUpdate, at: server, secretFile: secret.secretFile)
             request.addedZones = zones.added
             request.keyName = key
             request.algorithm = algorithm
-            try await request.run(options)
+            try await request.run(options.session)
         }
     }
 
@@ -163,10 +165,12 @@ extension Provider.Add {
         @OptionGroup var options: ProviderOptions
 
         func run() async throws {
-            var request = ProviderRequest(.netBox, at: url, secret, trust: trust)
+            var request = ProviderRequest(
+                .netBox, at: url, secretFile: secret.secretFile, caFile: trust.caFile,
+                fingerprint: trust.fingerprint)
             request.values = [("cluster", cluster)]
             request.administratorTokenFile = adminTokenFile
-            try await request.run(options)
+            try await request.run(options.session)
         }
     }
 
@@ -198,9 +202,11 @@ extension Provider.Add {
         @OptionGroup var options: ProviderOptions
 
         func run() async throws {
-            var request = ProviderRequest(.phpIPAM, at: url, secret, trust: trust)
+            var request = ProviderRequest(
+                .phpIPAM, at: url, secretFile: secret.secretFile, caFile: trust.caFile,
+                fingerprint: trust.fingerprint)
             request.values = [("app", app), ("user", user)]
-            try await request.run(options)
+            try await request.run(options.session)
         }
     }
 }

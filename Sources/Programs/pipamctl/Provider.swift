@@ -1,6 +1,26 @@
 import ArgumentParser
 import Control
 import ControlText
+import Installer
+
+/// The options of the commands that add and remove a provider.
+struct ProviderOptions: ParsableArguments {
+    @Flag(help: "Do not ask for confirmation, even on a terminal.")
+    var yes = false
+
+    @Flag(help: "Only show what would be done.")
+    var dryRun = false
+
+    @Option(
+        help: ArgumentHelp(
+            "The agent's socket (default: $PIPAM_SOCKET, else /run/pipam/control.sock).",
+            valueName: "path"), completion: .file())
+    var socket: String?
+
+    var session: SessionOptions {
+        SessionOptions(yes: yes, dryRun: dryRun, socket: CommonOptions.socketPath(socket))
+    }
+}
 
 /// `pipamctl provider`
 struct Provider: AsyncParsableCommand {
@@ -66,10 +86,9 @@ struct Provider: AsyncParsableCommand {
         }
 
         func run() async throws {
-            try await options.run { session in
-                try await ProviderRemoval(name: provider.lowercased(), session: session)
-                    .run(deletes: deleteRecords || keepRecords ? deleteRecords : nil)
-            }
+            try await ProviderRemoval.run(
+                provider.lowercased(), deletes: deleteRecords || keepRecords ? deleteRecords : nil,
+                options.session)
         }
     }
 }

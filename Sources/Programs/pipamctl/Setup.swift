@@ -1,9 +1,6 @@
 import ArgumentParser
-import Control
-import Glibc
-import GuardedFiles
+import Installer
 import Inventory
-import TerminalText
 
 /// `pipamctl setup`
 struct Setup: AsyncParsableCommand {
@@ -136,131 +133,17 @@ struct Setup: AsyncParsableCommand {
             valueName: "path"), completion: .file())
     var socket: String?
 
-    func validate() throws {
-        _ = try options()
-        _ = try extendedProviders()
-    }
+    func validate() throws { _ = try options() }
 
     func run() async throws {
-        StandardStreams.keepOpen()
-        do {
-            guard geteuid() == 0 else {
-                throw ControlError.notPermitted(
-                    "setup changes files that belong to root", remedy: "run it as root")
-            }
-            let host = try SetupHost(root: "")
-            guard !host.isProxmox || (url == nil && tokenFile == nil) else {
-                throw ControlError.invalid(
-                    "a Proxmox host creates its own token",
-                    remedy: "leave --url and --token-file out")
-            }
-            guard host.isProxmox || proxmoxCertificate != true else {
-                throw ControlError.invalid(
-                    "this is not a Proxmox VE host", remedy: "leave --proxmox-certificate out")
-            }
-            try await setUp(host)
-        } catch let status as ExitCode {
-            throw status
-        } catch {
-            StandardStreams.complain("pipamctl: \(error)")
-            throw ExitCode.failure
-        }
+        let session = SessionOptions(
+            yes: yes, dryRun: dryRun, socket: CommonOptions.socketPath(socket))
+        try await SetupProcedure(options: try options(), session: session).run()
     }
 
-    /// Settings that are written now could neither be put in force, nor be read by older hosts.
-    private static func refuse(duringPauseOf cluster: ClusterStatusAnswer) throws(ControlError) {
-        guard let pause = cluster.problems.first(where: { $0.code == "upgrade_unfinished" })
-        else { return }
-        throw .unavailable(pause.message, remedy: pause.remedy)
-    }
-
-    private func setUp(_ host: SetupHost) async throws {
-        let service = try AgentService()
-        let program = host.isProxmox ? try Self.accountProgram() : nil
-        let client = ControlClient(socketPath: CommonOptions.socketPath(socket))
-        let cluster = try? await client.answer(to: ClusterAPI.status())
-        if let cluster { try Self.refuse(duringPauseOf: cluster) }
-        let questions = SetupQuestions(
-            given: try given(), isAsked: isAsked && !dryRun,
-            commonLevel: cluster?.standing == .member ? cluster?.highestLevel : nil,
-            isFocused: try (changesNames || hasSwitch) && !SetupSettings(host).domains.isEmpty)
-        if addressTags != nil { try AddressTagSetup.check(on: host) }
-        let seen = await GuestNetwork.seen(by: client)
-        let known = (try? await client.answer(to: NetworkAPI.list()).networks) ?? []
-        if questions.asksAll {
-            try StandardStreams.emit(
-                prose: "pipam on \(host.name). Press Enter to accept the value in brackets.\n\n"
-                    .printableLines)
-        }
-        let domain = try await DomainChoice(questions: questions, host: host, client: client)
-            .run(try SetupSettings(host))
-        var (plan, answers) = try prepare(
-            host, program, questions, domain: domain, seen: seen, known: known)
-        let tags = addressTags.map { AddressTagSetup(isOn: $0, client: client) }
-        plan.tagPreview = await tags?.preview() ?? ""
-        let approval = await approval(for: &plan, draft(of: plan, answers, questions), client)
-        let offer = try providerOffer(approval, questions, domain: domain, for: &plan)
-        guard try isWanted(plan) else { throw ExitCode.failure }
-        if dryRun {
-            return try StandardStreams.emit(prose: await FirewallAdvice.text(from: client))
-        }
-        try plan.apply(with: program)
-        try applySettings(plan, service)
-        if try client.isAgentRunning() {
-            let counts = try await approval.run(agrees: isAgreed)
-            guard counts else { throw CommonOptions.attention }
-        }
-        guard await offer.accept(yes: yes, socket: socket) else { throw CommonOptions.attention }
-        if addressTags == false { try await tags?.awaitRemoval() }
-        let isBrief = isBrief(questions)
-        if !isBrief || web == true || plan.settings.isPageChanged {
-            try StandardStreams.emit(prose: plan.pageNote)
-        }
-        if isBrief {
-            return try StandardStreams.emit(
-                prose: await FirewallAdvice.text(from: client) + (plan.isEmpty ? "" : "Done.\n"))
-        }
-        try await conclude(answers, plan.settings.ownDomains, client) {
-            try await mapNewNetworks(answers, on: host, client, service)
-        }
-    }
-
-    /// Whether an option decides which names there are, or where they are answered.
-    private var changesNames: Bool {
-        [domain, resolver, url].contains { $0 != nil } || !(networks + listen).isEmpty || newToken
-    }
-
-    /// Whether an interactive rerun only toggles features, so that setup skips the network mapping
-    /// and the final name test.
-    private func isBrief(_ questions: SetupQuestions) -> Bool {
-        questions.isAsked && questions.isFocused && !changesNames
-    }
-
-    /// Whether any on/off option, such as `--web` or `--no-notify`, was given.
-    private var hasSwitch: Bool {
-        [
-            guestAgents, listenToGuests, web, proxmoxCertificate, proxmoxAccessList, notify,
-            addressTags,
-        ].contains { $0 != nil }
-    }
-
-    /// Whether setup is interactive: it runs on a terminal, without `--yes`.
-    var isAsked: Bool {
-        !yes && isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1
-    }
-
-    /// The options with the token, which is read from its file here.
-    private func given() throws -> SetupQuestions.Given {
-        var given = try options()
-        given.token = try tokenFile.map { path in
-            try RemoteAccess.token(try SecretInput.read(path == "-" ? nil : path))
-        }
-        return given
-    }
-
-    /// Parses and validates the command line's values, except for the token file.
-    private func options() throws -> SetupQuestions.Given {
-        var given = SetupQuestions.Given()
+    /// Parses and validates the command line's values.
+    private func options() throws -> SetupOptions {
+        var given = SetupOptions()
         do {
             given.domain = try domain.map(SetupQuestions.domain)
             given.url = try url.map(RemoteAccess.url)
@@ -286,115 +169,22 @@ struct Setup: AsyncParsableCommand {
         given.showsProxmoxCertificate = proxmoxCertificate
         given.resolver = resolver
         given.sendsMail = notify
+        given.followsAccessList = proxmoxAccessList
+        given.writesAddressTags = addressTags
+        given.tokenFile = tokenFile
+        given.extendedProviders = try extendedProviders()
+        given.replacesToken = newToken
+        given.nameTimeout = .seconds(wait.seconds)
         return given
     }
 
-    // MARK: Before the changes
-
-    private static func accountProgram() throws(ControlError) -> AccountProgram {
-        guard let program = ChildProgram(named: "pveum") else {
-            throw .unavailable(
-                "the program pveum was not found", remedy: "check that Proxmox VE is installed")
+    /// The providers that `--add-to-provider` names.
+    private func extendedProviders() throws -> [ProviderKind] {
+        try addToProvider.map { name in
+            guard let kind = ProviderKind(rawValue: name.lowercased()),
+                [.powerDNS, .dynamicUpdate].contains(kind)
+            else { throw ValidationError("--add-to-provider takes powerdns or rfc2136.") }
+            return kind
         }
-        return AccountProgram(program: program)
-    }
-
-    /// Asks the remaining questions and builds the plan, without changing anything.
-    ///
-    /// - Parameter seen: the networks in which the agent sees guests.
-    /// - Parameter known: all networks that the agent knows.
-    private func prepare(
-        _ host: SetupHost, _ program: AccountProgram?, _ questions: SetupQuestions,
-        domain: String, seen: [GuestNetwork], known: [NetworkSummary]
-    ) throws -> (SetupPlan, SetupQuestions.Answers) {
-        var settings = try SetupSettings(host)
-        let interfaces = HostInterfaces.current()
-        let own =
-            settings.inheritsIPv4Names
-            ? interfaces.lastingCandidates(fixed: host.staticAddresses, known: known)
-            : interfaces.candidates
-        let found = own + GuestNetwork.configured(on: host) + seen
-        let undecided = GuestNetwork.undecided(found, in: known)
-        // The first domain needs a network.
-        let offered = undecided.isEmpty && settings.domains.isEmpty ? found : undecided
-        let networks = try questions.networks(of: domain, settings, found: offered)
-        let isFirst = host.isProxmox && settings.domains.isEmpty && self.networks.isEmpty
-        let decided: [CIDR]? = isFirst ? networks + found.map(\.network) : nil
-        let listen = try questions.listen(settings, host, interfaces)
-        if let warning = SetupWarnings.about(listen: listen.places ?? settings.listen, on: host) {
-            SetupWarnings.show(warning)
-        }
-        let listens = host.isProxmox ? try questions.listensToGuests(settings) : nil
-        let more = host.isProxmox ? try questions.extendsListening(settings, listens: listens) : nil
-        if let sends = try questions.sendsMail(settings) { try settings.sendMail(sends) }
-        try questions.switchPage(in: &settings, on: host)
-        if let listens { try settings.listenToGuests(listens) }
-        if let more { try settings.extendListening(more) }
-        if !isBrief(questions) { try settings.map(networks, to: domain, known: known) }
-        if let shows = try questions.showsProxmoxCertificate(settings, host) {
-            try settings.showProxmoxCertificate(shows)
-        }
-        if let proxmoxAccessList { try settings.followAccessList(proxmoxAccessList) }
-        if let addressTags { try settings.writeAddressTags(addressTags) }
-        if let places = listen.places { try settings.answer(at: places) }
-        var commands: [AccountCommand] = []
-        var token: String?
-        if !settings.hasOwnAccess || url != nil {
-            if let program {
-                commands = try missing(program, host, questions, settings)
-            } else {
-                let access = try questions.remoteAccess()
-                try settings.read(from: access, tokenFile: host.tokenFile)
-                token = access.token
-            }
-        }
-        let resolver = try questions.resolver(found: listen.resolver)
-        let answers = SetupQuestions.Answers(
-            domain: domain, resolver: resolver,
-            guestsOnly: (resolver ?? "none") == "none"
-                ? [] : try questions.guestsOnly(among: networks),
-            decided: decided)
-        var plan = SetupPlan(host: host, accounts: commands, settings: settings, token: token)
-        if listen.takesPort { plan.portRecord = settings.portRecord }
-        return (plan, answers)
-    }
-
-    /// The `pveum` commands that create the missing role, user, token and permissions. Throws if
-    /// running them here would remove `VM.Monitor`, which hosts with Proxmox VE 8 need.
-    private func missing(
-        _ program: AccountProgram, _ host: SetupHost, _ questions: SetupQuestions,
-        _ settings: SetupSettings
-    ) throws -> [AccountCommand] {
-        let accounts = try program.accounts()
-        var requirements = ProxmoxAccounts.Requirements()
-        requirements.readsAgents = try questions.readsAgents(
-            accounts, listens: settings.listensToGuests ?? false)
-        requirements.hasSecret = try !newToken && SettingsFile.read(host.tokenFile) != nil
-        requirements.nowSeconds = Int64(time(nil))
-        let commands = accounts.missing(requirements)
-        let older = commands.isEmpty || accounts.needsMonitor ? [] : host.nodesThatNeedMonitor()
-        guard !older.isEmpty else { return commands }
-        throw ControlError.conflict(
-            "\(older.joined(separator: ", ")) may still run Proxmox VE 8, and any change of "
-                + "permissions on this host would take the privilege VM.Monitor from pipam there",
-            remedy: "run pipamctl setup on a host with Proxmox VE 8, which sets up both versions; "
-                + "if none is left, run " + commands.map(\.description).joined(separator: "; "))
-    }
-
-    /// Shows the plan, and asks for confirmation if that is possible.
-    func isWanted(_ plan: SetupPlan) throws -> Bool {
-        try StandardStreams.emit(prose: plan.text)
-        if plan.isEmpty || yes || dryRun { return true }
-        guard isAsked else {
-            throw ControlError.conflict(
-                "nothing was changed, since there is no terminal to ask on",
-                remedy: "add --yes to make the changes")
-        }
-        guard try SetupQuestions(given: .init(), isAsked: true).agrees(isSure: plan.isHarmless)
-        else {
-            try StandardStreams.emit(prose: "nothing was changed\n")
-            return false
-        }
-        return true
     }
 }

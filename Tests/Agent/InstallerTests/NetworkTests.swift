@@ -2,7 +2,7 @@ import Control
 import Inventory
 import Testing
 
-@testable import pipamctl
+@testable import Installer
 
 /// Addresses, networks and resolvers as setup reads them.
 @Suite struct NetworkTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import pipamctl
+@testable import Installer
 
 /// Which `pveum` commands are needed, for each version of Proxmox and each state of its accounts.
 @Suite struct ProxmoxAccountsTests {

@@ -1,7 +1,7 @@
 import Control
 import Testing
 
-@testable import pipamctl
+@testable import Installer
 
 /// Values are changed, and everything else in a file stays as somebody wrote it.
 @Suite struct SettingsTextTests {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Control
 import Foundation
+import Installer
 import Testing
 
 @testable import pipamctl

@@ -1,5 +1,5 @@
 import Glibc
-import Inventory
+package import Inventory
 
 extension IPAddress {
     /// The address in a `sockaddr`; `nil` for another family.
@@ -24,7 +24,7 @@ extension IPAddress {
 extension Endpoint {
     /// Reads "10.0.0.1", "10.0.0.1:53", "fd00::1" or "[fd00::1]:53"; the default port is 53.
     /// Brackets are allowed only around an IPv6 address that a port follows.
-    init?(listen text: some StringProtocol) {
+    package init?(listen text: some StringProtocol) {
         self.init(String(text), defaultPort: 53)
         if text.hasPrefix("["), !isIPv6 || text.hasSuffix("]") { return nil }
     }

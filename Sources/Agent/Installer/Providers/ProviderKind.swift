@@ -1,5 +1,5 @@
 /// A kind of server that `pipamctl provider add` connects, by its name in the settings.
-enum ProviderKind: String, CaseIterable {
+package enum ProviderKind: String, CaseIterable {
     case powerDNS = "powerdns"
     case dynamicUpdate = "rfc2136"
     case netBox = "netbox"
@@ -23,7 +23,7 @@ enum ProviderKind: String, CaseIterable {
     var addressKey: String { self == .dynamicUpdate ? "server" : "url" }
 
     /// A value of `addressKey`, for questions and errors.
-    var exampleAddress: String {
+    package var exampleAddress: String {
         switch self {
         case .powerDNS: "http://10.0.0.53:8081"
         case .dynamicUpdate: "10.0.0.53"
@@ -33,7 +33,7 @@ enum ProviderKind: String, CaseIterable {
     }
 
     /// Whether a provider can have this name.
-    static func isName(_ name: String) -> Bool {
+    package static func isName(_ name: String) -> Bool {
         Self(rawValue: name) != nil || name.hasPrefix("webhook.") && name != "webhook."
     }
 

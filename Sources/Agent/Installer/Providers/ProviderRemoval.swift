@@ -6,14 +6,24 @@ import TerminalText
 
 /// `pipamctl provider remove`: deletes pipam's records if asked to, takes the provider out of the
 /// settings, and makes the cluster forget it.
-struct ProviderRemoval {
+package struct ProviderRemoval {
     let name: String
     let session: ProviderSession
 
     private var client: ControlClient { session.client }
 
+    /// Removes the provider of this name. Prints any error, and then throws `EarlyEnd`.
+    ///
     /// - Parameter deletes: whether the records go; `nil` to ask.
-    func run(deletes: Bool?) async throws {
+    package static func run(_ name: String, deletes: Bool?, _ options: SessionOptions)
+        async throws(EarlyEnd)
+    {
+        try await ProviderSession.run(options) {
+            try await Self(name: name, session: $0).run(deletes: deletes)
+        }
+    }
+
+    private func run(deletes: Bool?) async throws {
         let before = try await session.providers()
         let files = try await filesWithout(before)
         let isForgotten = try await isForgotten(before)
@@ -43,7 +53,7 @@ struct ProviderRemoval {
         }
         if !left.isEmpty { StandardStreams.complain(left.joined(separator: "\n")) }
         if let failure { throw failure }
-        guard left.isEmpty else { throw CommonOptions.attention }
+        guard left.isEmpty else { throw EarlyEnd.needsAttention }
         try session.say("", "\(name) is removed.")
         if wasPaused { try session.say("Publishing was paused before, and stays paused.") }
     }

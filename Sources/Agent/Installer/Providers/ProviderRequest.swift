@@ -4,35 +4,40 @@ import Inventory
 import TerminalText
 
 /// What `pipamctl provider add` was asked for. It asks for the rest, and turns all into settings.
-struct ProviderRequest {
+package struct ProviderRequest {
     let kind: ProviderKind
     private let address: String?
     private let secretFile: String?
-    private let trust: TrustOptions?
+    private let caFile: String?
+    private let fingerprint: String?
     /// Further keys of the provider's section. `nil` keeps a value, and an empty text removes it.
-    var values: [(key: String, text: String?)] = []
+    package var values: [(key: String, text: String?)] = []
     /// The name of the TSIG key.
-    var keyName: String?
-    var algorithm: String?
-    var administratorTokenFile: String?
+    package var keyName: String?
+    package var algorithm: String?
+    package var administratorTokenFile: String?
     /// The domains to add to the provider's list of zones.
-    var addedZones: [String] = []
+    package var addedZones: [String] = []
 
-    init(
-        _ kind: ProviderKind, at address: String? = nil, _ secret: SecretOption? = nil,
-        trust: TrustOptions? = nil
+    /// - Parameter secretFile: the file with the secret, or "-"; `nil` to ask for it.
+    /// - Parameter caFile: a PEM file with the CA to trust instead of the system's.
+    /// - Parameter fingerprint: the SHA-256 of the only certificate to trust.
+    package init(
+        _ kind: ProviderKind, at address: String? = nil, secretFile: String? = nil,
+        caFile: String? = nil, fingerprint: String? = nil
     ) {
         self.kind = kind
         self.address = address
-        secretFile = secret?.secretFile
-        self.trust = trust
+        self.secretFile = secretFile
+        self.caFile = caFile
+        self.fingerprint = fingerprint
     }
 
-    /// Whether a CA's file is to be copied.
-    var copiesAuthority: Bool { trust?.caFile != nil }
-
-    func run(_ options: ProviderOptions) async throws {
-        try await options.run { try await ProviderAddition(request: self, session: $0).run() }
+    /// Adds or changes the provider. Prints any error, and then throws `EarlyEnd`.
+    package func run(_ options: SessionOptions) async throws(EarlyEnd) {
+        try await ProviderSession.run(options) {
+            try await ProviderAddition(request: self, session: $0).run()
+        }
     }
 
     /// The files with all that was asked for.
@@ -48,11 +53,11 @@ struct ProviderRequest {
         }
         for (key, text) in values { try set(key, to: text, in: &files) }
         try files.list(addedZones)
-        if let fingerprint = trust?.fingerprint, fingerprint != files.text("fingerprint") {
+        if let fingerprint, fingerprint != files.text("fingerprint") {
             try files.forgetTrust()
             try set("fingerprint", to: fingerprint, in: &files)
         }
-        if let path = trust?.caFile {
+        if let path = caFile {
             try files.trust(authorities: try Self.certificates(in: path))
         }
         if kind == .dynamicUpdate {

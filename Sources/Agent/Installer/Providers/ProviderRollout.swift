@@ -28,7 +28,7 @@ struct ProviderRollout {
         StandardStreams.complain(
             "pipamctl: the settings are in place, but:\n"
                 + troubles.map { "  \($0)" }.joined(separator: "\n"))
-        throw CommonOptions.attention
+        throw EarlyEnd.needsAttention
     }
 
     /// Whether the cluster has the settings. From a shared file, only the leader proposes them.

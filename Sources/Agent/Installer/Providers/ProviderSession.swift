@@ -1,41 +1,6 @@
-import ArgumentParser
 import Control
 import Glibc
 import TerminalText
-
-/// The options of the commands that add and remove a provider.
-struct ProviderOptions: ParsableArguments {
-    @Flag(help: "Do not ask for confirmation, even on a terminal.")
-    var yes = false
-
-    @Flag(help: "Only show what would be done.")
-    var dryRun = false
-
-    @Option(
-        help: ArgumentHelp(
-            "The agent's socket (default: $PIPAM_SOCKET, else /run/pipam/control.sock).",
-            valueName: "path"), completion: .file())
-    var socket: String?
-
-    /// Runs a command as root. An error is printed, and the exit status is then 1.
-    func run(_ body: (ProviderSession) async throws -> Void) async throws {
-        StandardStreams.keepOpen()
-        do {
-            guard geteuid() == 0 else {
-                throw ControlError.notPermitted(
-                    "this changes files that belong to root", remedy: "run it as root")
-            }
-            try await body(
-                ProviderSession(options: self, host: try SetupHost(root: ""), service: try .init()))
-        } catch let status as ExitCode {
-            throw status
-        } catch {
-            let failure = error as? ControlError ?? .broken("\(error)", remedy: "")
-            StandardStreams.complain("pipamctl: \(failure.problem)", remedy: failure.remedy)
-            throw ExitCode.failure
-        }
-    }
-}
 
 /// What adding and removing a provider share: the host, its agent, and the person who is asked.
 struct ProviderSession {
@@ -43,16 +8,35 @@ struct ProviderSession {
     /// copies that are up to two seconds old, and after a failure again eight seconds later.
     static let patience = Duration.seconds(30)
 
-    let options: ProviderOptions
+    let options: SessionOptions
     let host: SetupHost
     let service: AgentService
 
-    var socket: String { CommonOptions.socketPath(options.socket) }
-    var client: ControlClient { ControlClient(socketPath: socket) }
+    /// Runs a command as root. Prints any error, and then throws `EarlyEnd`.
+    static func run(_ options: SessionOptions, _ body: (Self) async throws -> Void)
+        async throws(EarlyEnd)
+    {
+        StandardStreams.keepOpen()
+        do {
+            guard geteuid() == 0 else {
+                throw ControlError.notPermitted(
+                    "this changes files that belong to root", remedy: "run it as root")
+            }
+            try await body(
+                Self(options: options, host: try SetupHost(root: ""), service: try .init()))
+        } catch let end as EarlyEnd {
+            throw end
+        } catch {
+            let failure = error as? ControlError ?? .broken("\(error)", remedy: "")
+            StandardStreams.complain("pipamctl: \(failure.problem)", remedy: failure.remedy)
+            throw EarlyEnd.failed
+        }
+    }
 
-    /// Whether a person is there, who can type a secret even with `--yes`.
-    var hasTerminal: Bool { isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1 }
-    var isAsked: Bool { hasTerminal && !options.yes }
+    var socket: String { options.socket }
+    var client: ControlClient { ControlClient(socketPath: socket) }
+    var hasTerminal: Bool { options.hasTerminal }
+    var isAsked: Bool { options.isAsked }
     var questions: SetupQuestions { SetupQuestions(given: .init(), isAsked: isAsked) }
 
     /// Prints lines, which may quote a server.
@@ -64,7 +48,7 @@ struct ProviderSession {
 
     /// Returns if the person agrees to what was shown. A dry run ends here.
     func confirm(isSure: Bool) throws {
-        guard !options.dryRun else { throw ExitCode.success }
+        guard !options.dryRun else { throw EarlyEnd.dryRun }
         guard !options.yes else { return }
         guard isAsked else {
             throw ControlError.conflict(
@@ -73,7 +57,7 @@ struct ProviderSession {
         }
         guard try !questions.agrees(isSure: isSure) else { return }
         try say("nothing was changed")
-        throw ExitCode.failure
+        throw EarlyEnd.failed
     }
 
     /// The providers with their members; the servers are asked only with `probes`.

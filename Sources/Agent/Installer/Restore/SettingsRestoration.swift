@@ -1,10 +1,10 @@
-import Control
+package import Control
 import ControlText
 import TerminalText
 
 /// The end of `pipamctl restore`: offers the backup's settings, asks for their secrets, and puts
 /// them in place.
-struct SettingsRestoration {
+package struct SettingsRestoration {
     let answer: RestoreAnswer
     let client: ControlClient
     /// Whether a person at the terminal can be asked.
@@ -12,11 +12,18 @@ struct SettingsRestoration {
     /// Whether standard output is for JSON.
     let isQuiet: Bool
 
+    package init(answer: RestoreAnswer, client: ControlClient, isAsked: Bool, isQuiet: Bool) {
+        self.answer = answer
+        self.client = client
+        self.isAsked = isAsked
+        self.isQuiet = isQuiet
+    }
+
     private var questions: SetupQuestions { SetupQuestions(given: .init(), isAsked: isAsked) }
 
     /// Returns whether nothing is left to do. The state is restored already, so a failure here is
     /// only printed.
-    func run(isAgreed: Bool) async throws -> Bool {
+    package func run(isAgreed: Bool) async throws -> Bool {
         var left = answer.problems
         do {
             if let missing = try write(isAgreed: isAgreed) {

@@ -1,12 +1,12 @@
-import Control
-import Glibc
+package import Control
+package import Glibc
 import GuardedFiles
 import TerminalText
 
 /// A small file that is replaced as a whole.
-struct SettingsFile {
+package struct SettingsFile {
     /// The path of the file; a symbolic link is followed.
-    let path: String
+    package let path: String
     /// Its content when it was read; `nil` if it did not exist.
     let before: [UInt8]?
 
@@ -15,7 +15,7 @@ struct SettingsFile {
     /// `before` as text; see `TextFile.utf8`.
     var utf8: [UInt8] { TextFile.utf8(before ?? []) }
 
-    init(path: String) throws(ControlError) {
+    package init(path: String) throws(ControlError) {
         self.path = path
         before = try Self.read(path)
     }
@@ -42,7 +42,7 @@ struct SettingsFile {
     ///
     /// - Parameter isForAgent: gives the file `mode` in any case, and the group in which only the
     ///   agent is, or without the package the group of its folder.
-    func replace(
+    package func replace(
         with octets: [UInt8], mode: mode_t = 0o644, isForAgent: Bool = false
     ) throws(ControlError) {
         guard try Self.read(path) == before else {
@@ -72,7 +72,7 @@ struct SettingsFile {
     }
 
     /// Creates the file's directory if that is missing.
-    func makeFolder() throws(ControlError) {
+    package func makeFolder() throws(ControlError) {
         let folder = path.split(separator: "/").dropLast().joined(separator: "/")
         try Self.makeFolder("/\(folder)", mode: 0o755)
     }

@@ -1,4 +1,3 @@
-import ArgumentParser
 import Control
 import TerminalText
 
@@ -49,15 +48,14 @@ struct ProviderOffer {
 
     /// Adds the domain as `pipamctl provider add` does, which says what fails. Returns whether all
     /// went well.
-    func accept(yes: Bool, socket: String?) async -> Bool {
+    func accept(_ session: SessionOptions) async -> Bool {
         var isDone = true
         for kind in chosen {
             var request = ProviderRequest(kind)
             request.addedZones = [domain]
             do {
                 try StandardStreams.emit(prose: "\n")
-                let arguments = (yes ? ["--yes"] : []) + (socket.map { ["--socket", $0] } ?? [])
-                try await request.run(ProviderOptions.parse(arguments))
+                try await request.run(session)
             } catch {
                 StandardStreams.complain(
                     "pipamctl: then run pipamctl provider add \(kind.rawValue) --add-zone \(domain)"

@@ -1,10 +1,10 @@
-import Control
+package import Control
 import FoundationEssentials
 import TerminalText
 
 /// How guests are read if this is no Proxmox VE host: over the network, with a token that somebody
 /// created there.
-struct RemoteAccess {
+package struct RemoteAccess {
     /// Scheme, host and port.
     let url: String
     /// `user@realm!name=secret`
@@ -21,7 +21,7 @@ struct RemoteAccess {
     }
 
     /// Completes an address: "pve1" means "https://pve1:8006".
-    static func url(_ text: String) throws(ControlError) -> String {
+    package static func url(_ text: String) throws(ControlError) -> String {
         let isWhole = text.contains("://")
         var url = isWhole ? text : "https://\(text)"
         while url.hasSuffix("/") { url.removeLast() }
@@ -66,7 +66,7 @@ struct RemoteAccess {
     }
 
     /// Checks that this is the SHA-256 of a certificate: 32 octets, with or without colons.
-    static func fingerprint(_ text: String) throws(ControlError) -> String {
+    package static func fingerprint(_ text: String) throws(ControlError) -> String {
         let digits = text.filter { $0 != ":" }
         guard digits.utf8.count == 64, digits.allSatisfy({ $0.isASCII && $0.isHexDigit }) else {
             throw .invalid(

@@ -1,14 +1,19 @@
-import Control
+package import Control
 import ResolverSetup
 
 /// The resolvers that `pipamctl resolver` can configure.
-struct ResolverRecipes {
+package struct ResolverRecipes {
     /// The resolvers' names as arguments of that command.
-    var names = ResolverKind.allCases.map(\.rawValue)
+    let names: [String]
+
+    /// Without `names`, those of all recipes.
+    package init(names: [String]? = nil) {
+        self.names = names ?? ResolverKind.allCases.map(\.rawValue)
+    }
 
     /// Resolves user input to a resolver's name, ignoring case and punctuation and accepting a
     /// unique prefix: "pihole" and "adguard" both work.
-    func name(_ text: String) throws(ControlError) -> String {
+    package func name(_ text: String) throws(ControlError) -> String {
         let wanted = Self.letters(text)
         let exact = names.first { Self.letters($0) == wanted }
         var begun = names.filter { Self.letters($0).hasPrefix(wanted) }

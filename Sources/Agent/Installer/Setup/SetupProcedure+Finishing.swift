@@ -1,15 +1,14 @@
-import ArgumentParser
 import Control
 import Inventory
 import ResolverSetup
 import TerminalText
 
 /// How setup puts its settings into force, and what it does then.
-extension Setup {
+extension SetupProcedure {
     /// Shows the text, and asks for confirmation. Without a terminal, the answer is that of --yes.
     func isAgreed(_ text: String) throws -> Bool {
         try StandardStreams.emit(prose: text)
-        guard isAsked else { return yes }
+        guard session.isAsked else { return session.yes }
         return try SetupQuestions(given: .init(), isAsked: true).agrees(isSure: false)
     }
 
@@ -18,8 +17,8 @@ extension Setup {
         -> SetupDraft
     {
         var draft = plan.settings.draft(for: answers.domain)
-        draft.choosesDomain = domain != nil || questions.asksAll
-        draft.choosesNetworks = !networks.isEmpty || questions.asksAll
+        draft.choosesDomain = options.domain != nil || questions.asksAll
+        draft.choosesNetworks = !options.networks.isEmpty || questions.asksAll
         return draft
     }
 
@@ -28,19 +27,9 @@ extension Setup {
         -> SettingsApproval
     {
         let approval = await SettingsApproval(of: draft, plan.settings, on: plan.host, client)
-        plan.namePreview = approval.text(isDryRun: dryRun)
+        plan.namePreview = approval.text(isDryRun: session.dryRun)
         plan.removesNames = approval.removesNames
         return approval
-    }
-
-    /// The providers that `--add-to-provider` names.
-    func extendedProviders() throws -> [ProviderKind] {
-        try addToProvider.map { name in
-            guard let kind = ProviderKind(rawValue: name.lowercased()),
-                [.powerDNS, .dynamicUpdate].contains(kind)
-            else { throw ValidationError("--add-to-provider takes powerdns or rfc2136.") }
-            return kind
-        }
     }
 
     /// Asks whether providers are to get the domain, and adds the answers to the plan. A run that
@@ -50,10 +39,10 @@ extension Setup {
         for plan: inout SetupPlan
     ) throws -> ProviderOffer {
         let isNew = try !SetupSettings(plan.host).domains.contains(domain)
-        let isMeant = isNew || self.domain != nil || !addToProvider.isEmpty
+        let isMeant = isNew || options.domain != nil || !options.extendedProviders.isEmpty
         var offer = ProviderOffer(
             domain: domain, providers: isMeant ? approval.providersWithoutDomain : [],
-            given: try extendedProviders())
+            given: options.extendedProviders)
         try offer.ask(questions)
         plan.namePreview += offer.text
         return offer
@@ -99,7 +88,7 @@ extension Setup {
         guard try isWanted(plan) else { return false }
         try plan.apply(with: nil)
         try applySettings(plan, service)
-        guard try await approval.run(agrees: isAgreed) else { throw CommonOptions.attention }
+        guard try await approval.run(agrees: isAgreed) else { throw EarlyEnd.needsAttention }
         return true
     }
 
@@ -114,7 +103,7 @@ extension Setup {
         try StandardStreams.emit(prose: "\nTesting the first name ...\n")
         let check = NameCheck(
             client: client, domains: [answers.domain] + own.overriding,
-            timeout: .seconds(wait.seconds))
+            timeout: options.nameTimeout)
         var outcome = await check.run()
         if try await mapsMore() { outcome = await check.run() }
         let firewall = await FirewallAdvice.text(from: client)
@@ -146,7 +135,7 @@ extension Setup {
         if let resolver = answers.resolver.flatMap(ResolverKind.init(rawValue:)) {
             try await showRecipe(for: resolver, guestsOnly: answers.guestsOnly, client)
         }
-        if case .obstructed = outcome { throw CommonOptions.attention }
+        if case .obstructed = outcome { throw EarlyEnd.needsAttention }
     }
 
     private func showRecipe(for resolver: ResolverKind, guestsOnly: [CIDR], _ client: ControlClient)
@@ -160,7 +149,7 @@ extension Setup {
             try StandardStreams.emit(TableLayout.fitting { resolver.recipe(plan) })
         } catch {
             StandardStreams.complain("pipamctl: \(error)")
-            throw CommonOptions.attention
+            throw EarlyEnd.needsAttention
         }
     }
 }

@@ -1,10 +1,10 @@
-import Control
+package import Control
 import Glibc
 import Inventory
 import TerminalText
 
 /// The values for setup, from the command line, a person, or the present settings.
-struct SetupQuestions {
+package struct SetupQuestions {
     /// The answers that are needed at the end of the setup.
     struct Answers {
         let domain: String
@@ -26,24 +26,7 @@ struct SetupQuestions {
         let resolver: String?
     }
 
-    /// Values from the command line.
-    struct Given {
-        var domain: String?
-        var networks: [CIDR] = []
-        var listen: [Endpoint] = []
-        var readsAgents: Bool?
-        var listensToGuests: Bool?
-        var servesPage: Bool?
-        var sendsMail: Bool?
-        var showsProxmoxCertificate: Bool?
-        /// The URL of Proxmox's API on another host.
-        var url: String?
-        var token: String?
-        var fingerprint: String?
-        var resolver: String?
-    }
-
-    let given: Given
+    let given: SetupOptions
     /// Whether a person at the terminal is asked for values that the command line does not give.
     let isAsked: Bool
     /// The highest level that every member supports; `nil` if no agent answers. Older members
@@ -284,7 +267,7 @@ struct SetupQuestions {
     }
 
     /// A domain name in lower case without the dot at the end.
-    static func domain(_ text: String) throws(ControlError) -> String {
+    package static func domain(_ text: String) throws(ControlError) -> String {
         try ControlError.refusePlaceholder(text, as: "domain")
         let name = (text.hasSuffix(".") ? String(text.dropLast()) : text).lowercased()
         let isName = name.split(separator: ".", omittingEmptySubsequences: false).allSatisfy {

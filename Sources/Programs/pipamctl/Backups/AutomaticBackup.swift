@@ -1,6 +1,7 @@
 import ArgumentParser
 import Control
 import Glibc
+import Installer
 
 /// The backups that the package makes by itself. Each kind is counted apart, so that neither pushes
 /// out the other, nor any that a person made.

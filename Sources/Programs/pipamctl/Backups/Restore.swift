@@ -2,6 +2,7 @@ import ArgumentParser
 import Control
 import ControlText
 import Glibc
+import Installer
 import TerminalText
 
 /// `pipamctl restore`

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Control
+import Installer
 import Problems
 import ResolverSetup
 import TerminalText
