@@ -92,7 +92,7 @@ let edges: [Target] = [
     // Parses guests' configurations, which come from Proxmox's API or from the host's files.
     module("Observe/ProxmoxGuests", "Inventory", settings: memorySafe),
     module(
-        "Observe/Proxmox", "Problems", "ProxmoxGuests", "Inventory", "HTTPClient", deque,
+        "Observe/Proxmox", "Problems", "ProxmoxGuests", "Inventory", "HTTPClient", "JSON", deque,
         settings: strict),
     module(
         "Observe/HostNetwork", "ProxmoxGuests", "Inventory", "Bridging", "Threads", "CNetlink",
@@ -113,13 +113,13 @@ let edges: [Target] = [
         "Serve/ResolverSetup", "Problems", "Control", "Inventory", "TerminalText", "Threads",
         "Sockets", "CSystemCalls"),
     module(
-        "Serve/ControlServing", "Control", "Inventory", "HTTPClient", "HTTPServer",
-        "InternationalNames", "TerminalText", "COpenAPI", "CSystemCalls", log, lifecycle,
+        "Serve/ControlServing", "Control", "Inventory", "HTTPServer", "InternationalNames",
+        "TerminalText", "COpenAPI", "CSystemCalls", "JSON", log, lifecycle,
         exclude: ["openapi.yaml"]),
     module("Serve/SmartProxy", "Inventory", "HTTPServer", "TerminalText", log, lifecycle),
     module(
         "Serve/WebServing", "Control", "HTTPClient", "HTTPServer", "OpenSSL", "GuardedFiles",
-        "Inventory", "Threads", log, lifecycle, exclude: ["page"]),
+        "Inventory", "Threads", "JSON", log, lifecycle, exclude: ["page"]),
     module(
         "Publish/ProviderDescriptors", "DNSWire", "ForeignZones", "HTTPClient", "Inventory",
         "Planning", "Records", "SettingsSchema"),
@@ -129,24 +129,24 @@ let edges: [Target] = [
     // Code that the DNS providers share.
     module("Publish/ForeignZones", "Inventory", "Planning", "Records", "OpenSSL"),
     // Code that the providers with an HTTP API share.
-    module("Publish/ProviderHTTP", "Planning", "HTTPClient"),
+    module("Publish/ProviderHTTP", "Planning", "HTTPClient", "JSON"),
     module(
         "Publish/PowerDNS", "Problems", "ForeignZones", "ProviderHTTP", "Inventory", "Planning",
-        "Records", "HTTPClient", "Threads", "ProviderDescriptors", "SettingsSchema"),
+        "Records", "HTTPClient", "Threads", "ProviderDescriptors", "SettingsSchema", "JSON"),
     module(
         "Publish/DynamicUpdate", "ForeignZones", "Inventory", "Planning", "Records", "DNSWire",
         "Threads", "ProviderDescriptors", "SettingsSchema", nioCore, nioPosix),
     module(
         "Publish/Webhook", "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records",
-        "HTTPClient", "Threads", "Documents", "ProviderDescriptors", "SettingsSchema"),
+        "HTTPClient", "Threads", "Documents", "ProviderDescriptors", "SettingsSchema", "JSON"),
     // Code that the IPAM providers share.
     module("Publish/ForeignInventory", "Inventory", "Planning"),
     module(
         "Publish/NetBox", "Problems", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
-        "HTTPClient", "ProviderDescriptors", "SettingsSchema"),
+        "HTTPClient", "ProviderDescriptors", "SettingsSchema", "JSON"),
     module(
         "Publish/PHPIPAM", "Problems", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
-        "Records", "HTTPClient", "ProviderDescriptors", "SettingsSchema"),
+        "Records", "HTTPClient", "ProviderDescriptors", "SettingsSchema", "JSON"),
     .target(
         name: "Consensus",
         dependencies: ["GuardedFiles", "OpenSSL", "Threads", "CEtcdRaft", "CSystemCalls", log],
@@ -173,7 +173,8 @@ let platform: [Target] = [
     module("Platform/HardwareDatabase", "CSystemd"),
     module("Platform/DNSWire", "OpenSSL", settings: strict),
     module("Platform/DnstapMessages", protobuf, exclude: ["dnstap.proto"], settings: generated),
-    module("Platform/HTTPClient", "OpenSSL", "Threads", "CCurl", "CJansson"),
+    module("Platform/HTTPClient", "OpenSSL", "Threads", "CCurl"),
+    module("Platform/JSON", "CJansson"),
     module(
         "Platform/HTTPServer", "OpenSSL", "Threads", "CSystemCalls", hummingbirdCore, httpTypes,
         nioCore, nioPosix, log),
@@ -209,8 +210,8 @@ let agent: [Target] = [
     module(
         "Agent/StateStorage", "Problems", "Documents", "NodeEnrolment", "GuardedFiles", "Inventory",
         "Planning", "Records", "Zones", "ClusterState", "Consensus", "Control", "ControlServing",
-        "HTTPClient", "Migration", "OpenSSL", "TerminalText", "Threads", "CSystemCalls",
-        "ProviderCatalog", "ProviderDescriptors", "InternationalNames", log),
+        "Migration", "OpenSSL", "TerminalText", "Threads", "CSystemCalls", "ProviderCatalog",
+        "ProviderDescriptors", "InternationalNames", "JSON", log),
     module(
         "Agent/AddressAllocation", "Problems", "StateStorage", "Inventory", "Planning",
         "ClusterState", "Threads", log, lifecycle),
@@ -376,13 +377,13 @@ let tests: [Target] = [
         "AgentTestSupport", "TestServers", "Consensus", "Nameserver", "ZoneFiles", "Proxmox",
         "TerminalText", "TestSupport", "HTTPClient", "ClusterMembership", "ConfigurationFiles",
         "NodeEnrolment", "PeerConnections", "AddressAllocation", "Documents", "GuardedFiles",
-        "Monitor", "NetBox", log),
+        "Monitor", "NetBox", "JSON", log),
     suite(
         "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent", "Inventory",
         "Records", "Zones", "ClusterState", "Proxmox", "Nameserver", "HTTPClient", "DNSWire",
         "NodeEnrolment", "AgentTestSupport", "TestServers", "NameserverOptions",
-        "ProviderDescriptors", "SettingsSchema", "Webhook", log, lifecycle),
+        "ProviderDescriptors", "SettingsSchema", "Webhook", "JSON", log, lifecycle),
     suite("TidyTests"),
     // Appends to a log until it is killed.
     .executableTarget(
@@ -402,7 +403,7 @@ let tests: [Target] = [
     suite(
         "Publish/NameserverTests", "Inventory", "Records", "Zones", "Nameserver", "HTTPClient",
         "OpenSSL", "DNSWire", "DnstapMessages", "TestServers", "TestSupport", "zone-server",
-        "ZoneFiles", protobuf),
+        "ZoneFiles", "JSON", protobuf),
     // Transfers our zones to real secondary name servers.
     suite(
         "Publish/TransferTests", "Inventory", "Records", "Zones", "Nameserver", "OpenSSL",
@@ -422,32 +423,36 @@ let tests: [Target] = [
         path: "Tests/Support/zone-server", swiftSettings: strict),
     // Starts the servers that tests run against: Debian's, and the scripts of Tests/Servers.
     .target(
-        name: "TestServers", dependencies: ["HTTPClient"], path: "Tests/Support/TestServers",
+        name: "TestServers", dependencies: ["HTTPClient", "JSON"],
+        path: "Tests/Support/TestServers",
         swiftSettings: strict),
-    suite("Platform/HTTPClientTests", "HTTPClient", "OpenSSL", "TestServers"),
+    suite("Platform/JSONTests", "JSON"),
+    suite("Platform/HTTPClientTests", "HTTPClient", "OpenSSL", "TestServers", "JSON"),
     suite(
         "Observe/ProxmoxTests", "Problems", "Proxmox", "ProxmoxGuests", "Inventory", "HTTPClient",
-        "TestServers", exclude: ["Fixtures"]),
+        "TestServers", "JSON", exclude: ["Fixtures"]),
     suite(
         "Observe/HostNetworkTests", "ProxmoxGuests", "Inventory", "Bridging", "HostNetwork",
         "CNetlink",
         "TestServers", "TestSupport", exclude: ["Dumps"]),
     suite(
         "Publish/PowerDNSTests", "ForeignZones", "Inventory", "Planning", "Records", "PowerDNS",
-        "HTTPClient", "TestServers", "TestSupport"),
+        "HTTPClient", "TestServers", "TestSupport", "JSON"),
     suite(
         "Publish/NetBoxTests", "NetBox", "ForeignInventory", "Inventory", "Planning", "HTTPClient",
-        "TestServers"),
-    suite("Publish/PHPIPAMTests", "Inventory", "Planning", "PHPIPAM", "HTTPClient", "TestServers"),
+        "TestServers", "JSON"),
+    suite(
+        "Publish/PHPIPAMTests", "Inventory", "Planning", "PHPIPAM", "HTTPClient", "TestServers",
+        "JSON"),
     suite(
         "Publish/ForeignZonesTests", "ForeignZones", "Inventory", "Planning", "Records",
         "TestSupport"),
     suite(
         "Publish/DynamicUpdateTests", "ForeignZones", "Inventory", "Planning", "Records",
-        "DynamicUpdate", "HTTPClient", "DNSWire", "TestSupport", "TestServers"),
+        "DynamicUpdate", "DNSWire", "TestSupport", "TestServers", "JSON"),
     suite(
-        "Publish/WebhookTests", "Inventory", "Planning", "Records", "Webhook", "HTTPClient",
-        "TestServers", "ForeignZones"),
+        "Publish/WebhookTests", "Inventory", "Planning", "Records", "Webhook", "TestServers",
+        "ForeignZones", "JSON"),
     // The control API with a fake agent behind it.
     .executableTarget(
         name: "control-fixture", dependencies: ["Control", "ControlServing", log],
@@ -456,11 +461,11 @@ let tests: [Target] = [
     suite(
         "Serve/ControlTests", "Control", "ControlText", "ControlServing", "HTTPClient",
         "HTTPServer", "TerminalText", "CSystemCalls", "TestServers", "TestSupport",
-        "control-fixture", log),
+        "control-fixture", "JSON", log),
     // Foreman's requests, with a made-up cluster behind them.
     suite(
         "Serve/SmartProxyTests", "SmartProxy", "Inventory", "HTTPServer", "HTTPClient", "OpenSSL",
-        "TestServers", log),
+        "TestServers", "JSON", log),
     suite("Agent/InstallerTests", "Installer", "Control", "Inventory"),
     // Tests `pipamctl`'s arguments, and checks the manual's examples against the programs.
     suite("Programs/SetupTests", "Control", "Installer", "pipamctl", "TestServers", argumentParser),
@@ -477,7 +482,7 @@ let tests: [Target] = [
         exclude: ["run"], swiftSettings: strict),
     suite("Simulation/SimulationTests", "Simulation", "simulate", "TestServers", "TestSupport"),
     // Runs our programs against real servers.
-    suite("Programs/IntegrationTests", "HTTPClient", "TestServers"),
+    suite("Programs/IntegrationTests", "HTTPClient", "TestServers", "JSON"),
 ]
 
 /// `PIPAM_TESTS=ZonesTests,InventoryTests` leaves all other suites out. If it is empty, the
@@ -500,10 +505,11 @@ let benchmarks: [Target] =
             path: "Benchmarks/collect", exclude: ["run"], swiftSettings: strict),
         .executableTarget(
             name: "powerdns-bench",
-            dependencies: ["PowerDNS", "Inventory", "Planning", "Records", "HTTPClient"],
+            dependencies: ["PowerDNS", "Inventory", "Planning", "Records", "HTTPClient", "JSON"],
             path: "Benchmarks/powerdns", exclude: ["run"], swiftSettings: strict),
         .executableTarget(
-            name: "netbox-bench", dependencies: ["NetBox", "Inventory", "Planning", "HTTPClient"],
+            name: "netbox-bench",
+            dependencies: ["NetBox", "Inventory", "Planning", "HTTPClient", "JSON"],
             path: "Benchmarks/netbox", exclude: ["run"], swiftSettings: strict),
         .executableTarget(
             name: "cluster-bench",

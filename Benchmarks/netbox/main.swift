@@ -1,6 +1,7 @@
 import Glibc
 import HTTPClient
 import Inventory
+import JSON
 import NetBox
 import Planning
 

@@ -1,6 +1,7 @@
 import Glibc
 import HTTPClient
 import Inventory
+import JSON
 import Planning
 import PowerDNS
 import Records

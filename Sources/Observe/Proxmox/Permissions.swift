@@ -1,4 +1,4 @@
-import HTTPClient
+import JSON
 
 /// `/access/permissions`: what the token may do. Each path has the privileges in force there, and
 /// for each whether it extends to the paths below.

@@ -1,5 +1,6 @@
 import HTTPClient
 package import Inventory
+import JSON
 import Problems
 import ProxmoxGuests
 

@@ -1,4 +1,4 @@
-import HTTPClient
+import JSON
 import Planning
 
 /// Values for new objects in fields that pipam does not change later, such as a tenant that the

@@ -1,6 +1,7 @@
 import ForeignZones
 import HTTPClient
 package import Inventory
+import JSON
 package import Planning
 import ProviderHTTP
 package import Records

@@ -1,6 +1,7 @@
 import ForeignZones
 import HTTPClient
 import Inventory
+import JSON
 package import Planning
 import Threads
 

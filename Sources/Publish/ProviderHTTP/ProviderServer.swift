@@ -1,4 +1,5 @@
 package import HTTPClient
+package import JSON
 package import Planning
 
 /// The server of a provider: turns its failures into `ProviderError`s.

@@ -1,6 +1,7 @@
 import Control
 import HTTPClient
 import HTTPServer
+import JSON
 
 /// Proxies requests to the agent, which authorizes them. The client's headers are dropped, so no
 /// credentials reach the agent.

@@ -2,6 +2,7 @@ import Control
 import HTTPClient
 import HTTPServer
 import Inventory
+import JSON
 import OpenSSL
 import Threads
 

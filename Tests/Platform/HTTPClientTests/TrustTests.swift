@@ -1,4 +1,5 @@
 import HTTPClient
+import JSON
 import OpenSSL
 import TestServers
 import Testing

@@ -1,5 +1,6 @@
 import Foundation
 import HTTPClient
+import JSON
 import Synchronization
 import TestServers
 import Testing

@@ -1,4 +1,4 @@
-import HTTPClient
+import JSON
 import TestServers
 import Testing
 

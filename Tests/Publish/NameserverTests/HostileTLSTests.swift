@@ -1,5 +1,5 @@
 import Foundation
-import HTTPClient
+import JSON
 import Nameserver
 import TestServers
 import Testing

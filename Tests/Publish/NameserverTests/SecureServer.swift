@@ -1,6 +1,6 @@
 import Foundation
-import HTTPClient
 import Inventory
+import JSON
 import Nameserver
 import OpenSSL
 import Records

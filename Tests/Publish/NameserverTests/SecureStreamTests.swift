@@ -1,7 +1,7 @@
 import DNSWire
 import Foundation
-import HTTPClient
 import Inventory
+import JSON
 import Nameserver
 import OpenSSL
 import TestServers

@@ -1,6 +1,6 @@
+import JSON
 import TestServers
 import Foundation
-import HTTPClient
 import Testing
 
 /// A script that answers each line with one line of JSON.

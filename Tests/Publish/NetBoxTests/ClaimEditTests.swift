@@ -1,6 +1,7 @@
 import ForeignInventory
 import HTTPClient
 import Inventory
+import JSON
 import Planning
 import Testing
 

@@ -2,6 +2,7 @@ import ForeignInventory
 import Foundation
 import HTTPClient
 import Inventory
+import JSON
 import Planning
 import TestServers
 import Testing

@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 import Planning
 import Testing
 

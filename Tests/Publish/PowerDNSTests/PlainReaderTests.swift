@@ -1,4 +1,4 @@
-import HTTPClient
+import JSON
 import Testing
 
 @testable import PowerDNS

@@ -1,6 +1,7 @@
 import Foundation
 import HTTPClient
 import Inventory
+import JSON
 import Planning
 import Records
 import TestServers

@@ -1,4 +1,4 @@
-import HTTPClient
+import JSON
 import Testing
 import control_fixture
 

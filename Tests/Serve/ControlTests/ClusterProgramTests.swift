@@ -2,6 +2,7 @@ import ControlServing
 import Control
 import Foundation
 import HTTPClient
+import JSON
 import Logging
 import Synchronization
 import TestServers

@@ -1,4 +1,5 @@
 import HTTPClient
+import JSON
 import Synchronization
 import Testing
 import control_fixture

@@ -1,6 +1,7 @@
 import ControlServing
 import Foundation
 import HTTPClient
+import JSON
 import TestServers
 import Testing
 import control_fixture

@@ -1,3 +1,4 @@
+import JSON
 import TestServers
 import Control
 import ControlServing

@@ -1,7 +1,7 @@
 import Control
 import ControlServing
 import Foundation
-import HTTPClient
+import JSON
 import TestServers
 import Testing
 import control_fixture

@@ -2,6 +2,7 @@ import ControlServing
 import Control
 import Foundation
 import HTTPClient
+import JSON
 import TestServers
 import Testing
 import control_fixture

@@ -2,6 +2,7 @@ import Foundation
 import HTTPClient
 import HTTPServer
 import Inventory
+import JSON
 import Logging
 import OpenSSL
 import SmartProxy

@@ -1,5 +1,5 @@
 import Foundation
-package import HTTPClient
+package import JSON
 
 /// Runs a program and waits for its end.
 package enum Command {

@@ -1,5 +1,6 @@
 import Foundation
 package import HTTPClient
+import JSON
 
 /// A PowerDNS Authoritative Server of its own for one test, behind a proxy that counts requests and
 /// fails as it is told to. It ends when this object does.

@@ -1,5 +1,5 @@
 import Foundation
-package import HTTPClient
+package import JSON
 
 /// A server of Tests/Servers, run as a process of its own from the environment that
 /// Tests/Servers/install makes. It ends when this object does.

@@ -1,6 +1,6 @@
 import Control
 import Glibc
-import HTTPClient
+import JSON
 
 /// A line of a history file: a JSON object with an item, or with the index up to which the history
 /// is complete.

@@ -1,4 +1,5 @@
 import HTTPClient
+import JSON
 import ProxmoxGuests
 
 /// Turns Proxmox's HTTP answers into values and errors.

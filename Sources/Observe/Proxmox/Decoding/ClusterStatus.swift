@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 import ProxmoxGuests
 
 /// `/cluster/status`: the cluster's nodes, and whether it has a quorum. A single host sends no

@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 import ProxmoxGuests
 
 /// Configurations from the API: `/nodes/{node}/qemu/{vmid}/config` and the same for containers,

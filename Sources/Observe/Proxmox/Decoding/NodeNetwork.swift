@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 import ProxmoxGuests
 
 /// `/nodes/{node}/network`: a node's interfaces as configured. Without SDN.Audit or SDN.Use on a

@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 import ProxmoxGuests
 
 /// The interfaces inside a guest, as its guest agent or Proxmox reports them.

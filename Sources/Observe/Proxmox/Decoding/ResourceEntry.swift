@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 import ProxmoxGuests
 
 /// One guest in `/cluster/resources?type=vm`. The nodes send each other these data every ten

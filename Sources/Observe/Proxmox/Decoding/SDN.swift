@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 import ProxmoxGuests
 
 /// Proxmox's software-defined networks as they run: `/cluster/sdn/vnets` and `/cluster/sdn/zones`,

@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 import ProxmoxGuests
 
 /// `/cluster/sdn/vnets/{vnet}/subnets`: the subnets of each vnet, as last read.

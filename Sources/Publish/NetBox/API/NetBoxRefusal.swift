@@ -1,4 +1,5 @@
 import HTTPClient
+import JSON
 import ProviderHTTP
 
 /// Turns NetBox's error responses into messages for the operator.

@@ -1,6 +1,6 @@
 import ForeignInventory
-import HTTPClient
 package import Inventory
+import JSON
 package import Planning
 
 // MARK: - Others' addresses

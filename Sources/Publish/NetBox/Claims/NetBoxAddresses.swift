@@ -1,6 +1,7 @@
 import ForeignInventory
 import HTTPClient
 package import Inventory
+import JSON
 package import Planning
 
 /// Claims addresses at NetBox, and reads which ones others have there.

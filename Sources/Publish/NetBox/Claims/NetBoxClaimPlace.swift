@@ -1,6 +1,6 @@
 import ForeignInventory
-import HTTPClient
 import Inventory
+import JSON
 import Planning
 
 /// What pipam gave a claim's address besides the values of its fields: the mask, the VRF, and which

@@ -1,6 +1,6 @@
 import ForeignInventory
-import HTTPClient
 import Inventory
+import JSON
 import Planning
 
 // MARK: - Interfaces

@@ -1,6 +1,6 @@
 import ForeignInventory
-import HTTPClient
 import Inventory
+import JSON
 import Planning
 
 /// Compares guests with what NetBox shows of them, and plans what to change there. Pure.

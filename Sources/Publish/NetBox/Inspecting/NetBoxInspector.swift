@@ -1,6 +1,6 @@
 import ForeignInventory
-import HTTPClient
 import Inventory
+import JSON
 import Planning
 
 /// Finds out whether people have added anything to objects that pipam would delete: to their

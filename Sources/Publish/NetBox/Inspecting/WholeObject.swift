@@ -1,5 +1,5 @@
 import ForeignInventory
-import HTTPClient
+import JSON
 import Planning
 
 /// An object with all its fields, read to see whether a person has filled or changed one.

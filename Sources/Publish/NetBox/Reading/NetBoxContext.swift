@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 
 /// Objects that guests at NetBox refer to. Only the cluster and two tags are written.
 struct NetBoxContext: Sendable {

@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 import Planning
 
 /// What is read only if a plan depends on it: what NetBox requires of new objects, and who has the

@@ -1,5 +1,5 @@
 import ForeignInventory
-import HTTPClient
+import JSON
 
 /// A field that we may write, by NetBox's name for it.
 package enum NetBoxField: String, CaseIterable, InventoryField {

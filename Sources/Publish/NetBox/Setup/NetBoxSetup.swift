@@ -1,6 +1,7 @@
 import ForeignInventory
 import HTTPClient
 package import Inventory
+import JSON
 package import Planning
 
 /// Checks and prepares what NetBox needs before guests can be synced: two custom fields, and a

@@ -1,6 +1,7 @@
 import ForeignInventory
 import HTTPClient
 import Inventory
+import JSON
 
 /// A placeholder for an object that the plan creates, so that later operations can refer to it.
 enum NetBoxPlace: Hashable, Sendable {

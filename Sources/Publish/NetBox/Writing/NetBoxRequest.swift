@@ -1,4 +1,5 @@
 import HTTPClient
+import JSON
 import Planning
 
 /// Sends one batch of changes. NetBox carries out a list as a whole or not at all. If it refuses

@@ -1,6 +1,7 @@
 import ForeignInventory
 import HTTPClient
 import Inventory
+import JSON
 import Planning
 
 /// Carries out the steps of a plan, stage by stage: what an object refers to is created before it,

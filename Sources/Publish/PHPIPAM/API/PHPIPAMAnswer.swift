@@ -1,4 +1,5 @@
-package import HTTPClient
+import HTTPClient
+package import JSON
 package import Planning
 import ProviderHTTP
 

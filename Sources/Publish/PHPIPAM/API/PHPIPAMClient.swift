@@ -1,5 +1,6 @@
 package import HTTPClient
 import Inventory
+package import JSON
 package import Planning
 import Problems
 import ProviderHTTP

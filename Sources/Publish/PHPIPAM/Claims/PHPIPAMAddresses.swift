@@ -1,6 +1,7 @@
 import ForeignInventory
 import HTTPClient
 package import Inventory
+import JSON
 package import Planning
 
 /// Claims addresses at phpIPAM, and reads which ones others have there.

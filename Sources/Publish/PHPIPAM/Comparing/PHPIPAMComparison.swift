@@ -1,6 +1,6 @@
 import ForeignInventory
-import HTTPClient
 import Inventory
+import JSON
 import Planning
 
 /// Compares guests' addresses with what phpIPAM shows of them, and plans what to change there.

@@ -1,4 +1,4 @@
-import HTTPClient
+import JSON
 
 /// What the database puts into a custom field of an address that is created without it.
 enum PHPIPAMDefault: Sendable {

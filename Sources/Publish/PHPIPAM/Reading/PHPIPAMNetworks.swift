@@ -1,5 +1,5 @@
-import HTTPClient
 package import Inventory
+import JSON
 
 /// A subnet of phpIPAM. pipam only reads it.
 package struct PHPIPAMSubnet: Hashable, Sendable {

@@ -1,5 +1,6 @@
 import HTTPClient
 import Inventory
+import JSON
 package import Planning
 
 /// Reads subnets and addresses from phpIPAM.

@@ -1,6 +1,6 @@
 import ForeignInventory
-import HTTPClient
 import Inventory
+import JSON
 import Planning
 
 /// An address at phpIPAM, as far as pipam uses it.

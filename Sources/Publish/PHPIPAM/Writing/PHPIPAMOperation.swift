@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 
 /// One write to an address.
 package struct PHPIPAMOperation: Sendable {

@@ -1,5 +1,6 @@
 import HTTPClient
 import Inventory
+import JSON
 import Planning
 
 /// Carries out the steps of a plan one after the other: phpIPAM takes one object a request, and one

@@ -1,4 +1,4 @@
-import HTTPClient
+import JSON
 
 /// A comment on a record set, as the API has it.
 struct Comment: Hashable {

@@ -1,6 +1,7 @@
 import ForeignZones
 import HTTPClient
 import Inventory
+import JSON
 
 /// Looks up a name with the server's search. It does not show the accounts of comments, so the
 /// owner of a set is known only if it has no comment, or just the mark that we would write.

@@ -1,4 +1,4 @@
-import HTTPClient
+import JSON
 
 /// An element of `rrsets` before its name and records are interpreted.
 struct RawSet: Hashable {

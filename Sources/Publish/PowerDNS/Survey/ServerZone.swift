@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 import Planning
 
 /// One entry in a PowerDNS server's list of zones.

@@ -1,4 +1,4 @@
-import HTTPClient
+import JSON
 import Planning
 
 /// Settings of a zone that matter when it is written to.

@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 
 /// The names that a provider accepts, from the answer to `GET /`. An empty filter accepts all.
 struct DomainFilter: Hashable, Sendable {

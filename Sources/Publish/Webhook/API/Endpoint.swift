@@ -1,5 +1,5 @@
-import HTTPClient
 import Inventory
+import JSON
 import Records
 
 /// A record set in external-dns' webhook protocol: all targets of one name and type.

@@ -1,6 +1,6 @@
 import ForeignZones
-import HTTPClient
 import Inventory
+import JSON
 import Planning
 import Records
 

@@ -1,4 +1,4 @@
-import HTTPClient
+import JSON
 import Records
 
 /// A change of one record set.

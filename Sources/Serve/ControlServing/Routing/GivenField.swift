@@ -1,7 +1,7 @@
 import Control
-import HTTPClient
 import InternationalNames
 import Inventory
+import JSON
 
 /// One field as a client sent it, to be checked against its rule.
 struct GivenField {

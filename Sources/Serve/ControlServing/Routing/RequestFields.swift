@@ -1,6 +1,6 @@
 import Control
-import HTTPClient
 import HTTPServer
+import JSON
 import TerminalText
 
 /// The unchecked fields of a request's path, query and body.

@@ -1,5 +1,6 @@
 import Control
 import HTTPClient
+import JSON
 import Threads
 
 /// Looks up which privileges a login has on a path.

@@ -2,6 +2,7 @@ import ClusterState
 import Control
 import HTTPClient
 import Inventory
+import JSON
 import Nameserver
 import NetBox
 import NodeEnrolment

@@ -2,7 +2,7 @@ import AgentStatus
 import ClusterMembership
 import ConfigurationFiles
 import Foundation
-import HTTPClient
+import JSON
 import Logging
 import NodeEnrolment
 import Problems
