@@ -174,6 +174,7 @@ let platform: [Target] = [
     module("Platform/DNSWire", "OpenSSL", settings: strict),
     module("Platform/DnstapMessages", protobuf, exclude: ["dnstap.proto"], settings: generated),
     module("Platform/HTTPClient", "OpenSSL", "Threads", "CCurl"),
+    module("Platform/Mail", "Threads", "CCurl"),
     module("Platform/JSON", "CJansson"),
     module(
         "Platform/HTTPServer", "OpenSSL", "Threads", "CSystemCalls", hummingbirdCore, httpTypes,
@@ -248,18 +249,18 @@ let agent: [Target] = [
         "InternationalNames", "TerminalText", "Documents", "Workbooks", "XMLReading"),
     module(
         "Agent/Monitor", "AgentStatus", "ClusterMembership", "ClusterState", "ConfigurationFiles",
-        "Consensus", "Control", "ControlServing", "DNSWire", "GuardedFiles", "HTTPClient",
-        "Inventory", "Nameserver", "NodeEnrolment", "Planning", "Problems", "Records",
-        "ResolverSetup", "Signing", "SmartProxy", "StateStorage", "TerminalText", "Threads",
-        "ZonePublishing", "Zones", log),
+        "Consensus", "Control", "ControlServing", "DNSWire", "GuardedFiles", "Inventory",
+        "Nameserver", "NodeEnrolment", "Planning", "Problems", "Records", "ResolverSetup",
+        "Signing", "SmartProxy", "StateStorage", "TerminalText", "Threads", "ZonePublishing",
+        "Zones", "Mail", log),
     module(
         "Agent/Operations", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",
         "StateStorage", "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
         "GuardedFiles", "Inventory", "Planning", "Records", "Zones", "ClusterState", "Consensus",
         "PeerConnections", "Nameserver", "Signing", "Control", "ControlServing",
         "InternationalNames", "OpenSSL", "TerminalText", "Threads", "Imports", "SmartProxy",
-        "HTTPClient", "ResolverSetup", "AddressTags", "ProxmoxGuests", "Bridging",
-        "ProviderCatalog", "ProviderDescriptors", "Monitor", log),
+        "ResolverSetup", "AddressTags", "ProxmoxGuests", "Bridging", "ProviderCatalog",
+        "ProviderDescriptors", "Monitor", "Mail", log),
     module(
         "Agent/Installer", "Problems", "Control", "ControlText", "ResolverSetup", "ProxmoxGuests",
         "GuardedFiles", "Inventory", "Sockets", "TerminalText"),
@@ -377,7 +378,7 @@ let tests: [Target] = [
         "AgentTestSupport", "TestServers", "Consensus", "Nameserver", "ZoneFiles", "Proxmox",
         "TerminalText", "TestSupport", "HTTPClient", "ClusterMembership", "ConfigurationFiles",
         "NodeEnrolment", "PeerConnections", "AddressAllocation", "Documents", "GuardedFiles",
-        "Monitor", "NetBox", "JSON", log),
+        "Monitor", "NetBox", "JSON", "Mail", log),
     suite(
         "Agent/PipamAgentTests", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent", "Inventory",

@@ -60,9 +60,10 @@ enum ImportRules {
     }
 
     /// The C modules of Sources/System that are imported by none or by several targets.
-    /// `CSystemCalls` is for everybody.
+    /// `CSystemCalls` is for everybody, and `Mail` may use `CCurl` too, for SMTP.
     static func sharedSystemModules(in files: [SourceFile]) -> [String] {
-        let imported = importsByTarget(files)
+        var imported = importsByTarget(files)
+        imported["Mail"]?.remove("CCurl")
         let modules = files.filter { $0.path.hasPrefix("Sources/System/") }
             .compactMap { target(of: $0.path) }
         return Set(modules).subtracting(["CSystemCalls"]).sorted().compactMap { module in

@@ -2,7 +2,7 @@ import ClusterState
 import Foundation
 import Testing
 
-@testable import HTTPClient
+@testable import Mail
 @testable import Monitor
 @testable import Operations
 @testable import Problems

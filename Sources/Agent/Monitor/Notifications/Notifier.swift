@@ -3,8 +3,8 @@ import AgentStatus
 import ClusterMembership
 import ConfigurationFiles
 import Consensus
-import HTTPClient
 package import Logging
+import Mail
 import Problems
 import StateStorage
 import Threads

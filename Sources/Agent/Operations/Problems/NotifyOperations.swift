@@ -2,7 +2,7 @@ import ClusterMembership
 import ConfigurationFiles
 import Control
 import ControlServing
-import HTTPClient
+import Mail
 import Monitor
 
 /// Sends a test mail, to check that notifications are delivered.
