@@ -120,7 +120,7 @@ private func hear(_ octets: [UInt8]) {
         now += .seconds(manner >> 1)
         let moment = Moment(now, seconds: 1)
         let known = memory.heard.addresses.map(\.address).filter { $0.isIPv4 }
-        var contest = AddressContest(
+        var contest = AddressChangeCheck(
             key: "net0", tag: nil, old: known.first, rivals: Array(known.dropFirst()))
         contest.mayAsk = true
         let checks = memory.heard.addresses.map(\.address).map { address in

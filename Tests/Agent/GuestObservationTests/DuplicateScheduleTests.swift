@@ -31,7 +31,7 @@ import Testing
 
     private mutating func apply(_ body: Command.Body) throws {
         _ = try state.apply(Command(body, atSeconds: Self.start))
-        schedule.update(state.suspectedDuplicates(for: "pve1"))
+        schedule.update(state.possibleDuplicateIPs(for: "pve1"))
     }
 
     /// The seconds at which a round is due, if the first so many devices answer each time.
@@ -56,7 +56,7 @@ import Testing
     @Test(arguments: [(2, 300), (0, 540)] as [(Int, UInt64)])
     mutating func theFinderOfADuplicateAsksAgainFirst(answering: Int, due: UInt64) throws {
         #expect(rounds(in: 0..<1, answering: answering) == [0])
-        let suspect = try #require(SuspectedDuplicate(at: address, in: state))
+        let suspect = try #require(PossibleDuplicateIP(at: address, in: state))
         let found = suspect.outcome(of: Set(devices.map(\.key)), atSeconds: Self.start)
         try apply(.reportDevices(DeviceReport(found.map(\.device), in: pool, wasAsked: true)))
         #expect(rounds(in: 1..<600, answering: answering) == [due])

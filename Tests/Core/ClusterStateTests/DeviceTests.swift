@@ -153,7 +153,7 @@ import Testing
     /// Reports a round of questions about 10.0.0.5, which these devices answer.
     private mutating func ask(_ answering: [Device], after seconds: UInt64 = 0) throws {
         let address = ScopedAddress(try device(5, mac: 1).address)
-        let suspect = try #require(SuspectedDuplicate(at: address, in: state))
+        let suspect = try #require(PossibleDuplicateIP(at: address, in: state))
         let answers = Set(answering.map(\.key))
         let found = suspect.outcome(of: answers, atSeconds: Self.noon + seconds).map(\.device)
         try apply(.reportDevices(DeviceReport(found, in: pool, wasAsked: true)), after: seconds)

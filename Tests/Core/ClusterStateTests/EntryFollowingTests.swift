@@ -187,7 +187,7 @@ import Zones
             let address = try #require(IPAddress("\(network).1"))
             let report = DeviceReport([Device(address, mac: try mac(1), isReply: false)], in: pool)
             try cluster.apply(.reportDevices(report), after: 86_400)
-            return StrandedAddress.all(in: cluster.state).map { "\($0.address)" }
+            return RecordsInOldNetwork.all(in: cluster.state).map { "\($0.address)" }
         }
         var link = HostLink(name: "vmbr0", kind: .bridge(hasVLANs: false))
         link.addresses = [try #require(InterfaceAddress("10.0.7.2/24"))]

@@ -70,10 +70,11 @@ import Testing
         full.isOfLease = true
         var ipv6 = AddressCheck(key: "net0", tag: nil, address: try ip("2001:db8::5"))
         ipv6.mayAsk = false
-        let contest = AddressContest(
-            key: "net0", tag: nil, old: plain.address, rivals: [full.address])
+        let contest = AddressChangeCheck(
+            key: "net0", tag: nil, old: plain.address, newAddresses: [full.address])
         let orders: [UInt32: PortOrders] = [
-            100: PortOrders(contests: [contest], checks: [plain, full, ipv6]), 101: PortOrders(),
+            100: PortOrders(changeChecks: [contest], checks: [plain, full, ipv6]),
+            101: PortOrders(),
         ]
         expect(orders, from: content { $0.put(orders) }) { try $0.portOrders() }
     }

@@ -92,7 +92,9 @@ import Testing
         #expect(heard == ["10.0.0.5 request"])
         #expect(memory.nextChange(after: now) == nil && !memory.wantsDHCPReplies(at: now))
         memory.hold(
-            PortOrders(contests: [AddressContest(key: "net0", tag: nil, old: old, rivals: [new])]))
+            PortOrders(changeChecks: [
+                AddressChangeCheck(key: "net0", tag: nil, old: old, newAddresses: [new])
+            ]))
         hear(.request(sender: new))
         hear(after: 299)
         #expect(heard.count == 2 && memory.heard.missing.isEmpty && memory.wantsSample(at: now))
@@ -102,13 +104,17 @@ import Testing
 
     @Test mutating func anAddressInUseStaysBesideANewOne() {
         memory.hold(
-            PortOrders(contests: [AddressContest(key: "net0", tag: nil, old: old, rivals: [new])]))
+            PortOrders(changeChecks: [
+                AddressChangeCheck(key: "net0", tag: nil, old: old, newAddresses: [new])
+            ]))
         hear(.request(sender: new))
         hear(after: 60)
-        #expect(memory.heard.doubts.map(\.old) == [old])
+        #expect(memory.heard.unconfirmedChanges.map(\.old) == [old])
         hear(.source(old), after: 100)
         hear(after: 200)
-        #expect(heard.count == 2 && memory.heard.doubts.isEmpty && memory.heard.missing.isEmpty)
+        #expect(
+            heard.count == 2 && memory.heard.unconfirmedChanges.isEmpty
+                && memory.heard.missing.isEmpty)
     }
 
     @Test mutating func manyMachinesBehindAGuestChangeNothingOnceTheListIsFull() throws {

@@ -5,7 +5,7 @@ import Inventory
 struct DuplicateSchedule: Sendable {
     /// The last ARP check of an address: who was queried, who answered, when, and the next backoff.
     private struct Round {
-        let parties: [SuspectedDuplicate.Party]
+        let claimants: [PossibleDuplicateIP.Claimant]
         let present: [MACAddress]
         let seconds: UInt64
         var pauseSeconds: UInt64
@@ -19,37 +19,37 @@ struct DuplicateSchedule: Sendable {
     /// How soon a confirmed duplicate is rechecked by a host that found it, and by any other host.
     private static let renewalSeconds: (finder: UInt64, others: UInt64) = (300, 540)
 
-    private var suspects: [SuspectedDuplicate] = []
+    private var duplicates: [PossibleDuplicateIP] = []
     private var rounds: [ScopedAddress: Round] = [:]
 
-    /// Replaces the suspects, and forgets the rounds of those that are none any more.
-    mutating func update(_ suspects: [SuspectedDuplicate]) {
-        let addresses = Set(suspects.map(\.address))
-        self.suspects = suspects
+    /// Replaces the possible duplicates, and forgets the rounds of those that are none any more.
+    mutating func update(_ duplicates: [PossibleDuplicateIP]) {
+        let addresses = Set(duplicates.map(\.address))
+        self.duplicates = duplicates
         rounds = rounds.filter { addresses.contains($0.key) }
     }
 
     /// Resets the backoff for an address if a MAC address that missed its last check is seen again.
     mutating func resetBackoff(_ mac: MACAddress, heardAt address: ScopedAddress) {
         guard let last = rounds[address], !last.present.contains(mac),
-            last.parties.contains(where: { $0.mac == mac })
+            last.claimants.contains(where: { $0.mac == mac })
         else { return }
         rounds[address]?.pauseSeconds = Self.pauseSeconds.lowerBound
     }
 
-    /// The suspects for the next round, those that have waited longest first.
-    func due(atSeconds now: UInt64) -> [SuspectedDuplicate] {
-        let rank = { (suspect: SuspectedDuplicate) in
-            (rounds[suspect.address]?.seconds ?? 0, suspect.address)
+    /// The possible duplicates for the next round, those that have waited longest first.
+    func due(atSeconds now: UInt64) -> [PossibleDuplicateIP] {
+        let rank = { (duplicate: PossibleDuplicateIP) in
+            (rounds[duplicate.address]?.seconds ?? 0, duplicate.address)
         }
-        let all = suspects.filter { isDue($0, now) }.sorted { rank($0) < rank($1) }
+        let all = duplicates.filter { isDue($0, now) }.sorted { rank($0) < rank($1) }
         return Array(all.prefix(Self.roundLimit))
     }
 
-    private func isDue(_ suspect: SuspectedDuplicate, _ now: UInt64) -> Bool {
-        let last = rounds[suspect.address]
-        let conflicts = suspect.conflicts
-        let isChanged = last?.parties != suspect.parties
+    private func isDue(_ duplicate: PossibleDuplicateIP, _ now: UInt64) -> Bool {
+        let last = rounds[duplicate.address]
+        let conflicts = duplicate.conflicts
+        let isChanged = last?.claimants != duplicate.claimants
         let asked = last?.seconds ?? 0
         // After the clock was turned back, this wraps around to a long time.
         let waited = now &- asked
@@ -60,23 +60,23 @@ struct DuplicateSchedule: Sendable {
         }
         // A host that has not found it may be on another wire, and would end a true notice.
         let age = min(waited, now - min(now, confirmed))
-        return suspect.askers.count == 1 || (last?.present.count ?? 0) > 1
+        return duplicate.askers.count == 1 || (last?.present.count ?? 0) > 1
             ? isChanged || age >= Self.renewalSeconds.finder : age >= Self.renewalSeconds.others
     }
 
     /// Records who answered an ARP check, and lengthens the backoff if nothing changed and no
     /// conflict is confirmed.
     mutating func recordOutcome(
-        _ answers: Set<Device.Key>, about suspect: SuspectedDuplicate, atSeconds now: UInt64
+        _ answers: Set<Device.Key>, about duplicate: PossibleDuplicateIP, atSeconds now: UInt64
     ) {
-        let present = suspect.present(answers).map(\.mac)
+        let present = duplicate.activeClaimants(answers).map(\.mac)
         var pause = Self.pauseSeconds.lowerBound
-        if let last = rounds[suspect.address], last.parties == suspect.parties,
-            last.present == present, !suspect.conflicts.contains(where: \.isConfirmed)
+        if let last = rounds[duplicate.address], last.claimants == duplicate.claimants,
+            last.present == present, !duplicate.conflicts.contains(where: \.isConfirmed)
         {
             pause = min(4 * last.pauseSeconds, Self.pauseSeconds.upperBound)
         }
-        rounds[suspect.address] = Round(
-            parties: suspect.parties, present: present, seconds: now, pauseSeconds: pause)
+        rounds[duplicate.address] = Round(
+            claimants: duplicate.claimants, present: present, seconds: now, pauseSeconds: pause)
     }
 }

@@ -21,7 +21,7 @@ actor DuplicateWatch {
     private let logger: Logger
     private let signal = Signal()
     private var schedule = DuplicateSchedule()
-    /// The log index at which the suspects were last read.
+    /// The log index at which the possible duplicates were last read.
     private var index: UInt64?
     private var isAsking = false
     /// The running scan's addresses that got several replies, and until when checks are held back.
@@ -52,7 +52,7 @@ actor DuplicateWatch {
     /// due.
     func turn(heard: [ScopedAddress: Set<MACAddress>]) async {
         let changed = await stateStore.read { [index, node] state in
-            state.index == index ? nil : (state.index, state.suspectedDuplicates(for: node))
+            state.index == index ? nil : (state.index, state.possibleDuplicateIPs(for: node))
         }
         if let changed {
             index = changed.0
@@ -73,8 +73,8 @@ actor DuplicateWatch {
 
     /// Ends a scan by checking the addresses that got several replies or have a recorded conflict.
     func finishScan(of pool: ClaimPool) async {
-        let suspects = await stateStore.read { [node] in $0.suspectedDuplicates(for: node) }
-        let wanted = suspects.filter {
+        let duplicates = await stateStore.read { [node] in $0.possibleDuplicateIPs(for: node) }
+        let wanted = duplicates.filter {
             pool.subnet.contains($0.address.address)
                 && (scan.shared.contains($0.address.address) || !$0.conflicts.isEmpty)
         }
@@ -87,27 +87,28 @@ actor DuplicateWatch {
         while isAsking, !Task.isCancelled { await Task.pause(for: .milliseconds(100)) }
         isAsking = true
         defer { isAsking = false }
-        let suspects = await stateStore.read { state in
-            addresses.compactMap { SuspectedDuplicate(at: $0, in: state) }
+        let duplicates = await stateStore.read { state in
+            addresses.compactMap { PossibleDuplicateIP(at: $0, in: state) }
         }
-        for case (let asker?, let group) in Dictionary(grouping: suspects, by: { $0.askers[node] })
+        for case (let asker?, let group) in Dictionary(
+            grouping: duplicates, by: { $0.askers[node] })
         {
             let answers = await DeviceRound(channel: view.bridges, asker: asker).ask { answers in
-                group.flatMap { $0.questions(after: answers) }
+                group.flatMap { $0.requests(after: answers) }
             }
             if let answers { await report(answers, about: group) }
             let now = WallClock.nowSeconds()
-            for suspect in group {
-                schedule.recordOutcome(answers ?? [], about: suspect, atSeconds: now)
+            for duplicate in group {
+                schedule.recordOutcome(answers ?? [], about: duplicate, atSeconds: now)
             }
         }
         await turn(heard: [:])
     }
 
-    private func report(_ answers: Set<Device.Key>, about suspects: [SuspectedDuplicate]) async {
+    private func report(_ answers: Set<Device.Key>, about duplicates: [PossibleDuplicateIP]) async {
         let now = WallClock.nowSeconds()
-        let foreign = answers.subtracting(suspects.flatMap { inner(of: $0, answers) })
-        let listings = suspects.flatMap { $0.outcome(of: foreign, atSeconds: now) }
+        let foreign = answers.subtracting(duplicates.flatMap { inner(of: $0, answers) })
+        let listings = duplicates.flatMap { $0.outcome(of: foreign, atSeconds: now) }
         do throws(StateStoreError) {
             for (pool, listed) in Dictionary(grouping: listings, by: \.pool) {
                 let report = DeviceReport(listed.map(\.device), in: pool, wasAsked: true)
@@ -120,10 +121,12 @@ actor DuplicateWatch {
 
     /// The replies from MAC addresses inside the guest that holds the address, which are no
     /// conflict.
-    private func inner(of suspect: SuspectedDuplicate, _ answers: Set<Device.Key>) -> [Device.Key] {
-        guard case .guest(let id, node, _, _)? = suspect.parties.first?.user else { return [] }
-        return suspect.present(answers)
+    private func inner(of duplicate: PossibleDuplicateIP, _ answers: Set<Device.Key>) -> [Device
+        .Key]
+    {
+        guard case .guest(let id, node, _, _)? = duplicate.claimants.first?.user else { return [] }
+        return duplicate.activeClaimants(answers)
             .filter { $0.user == nil && HostKernel.isBehindPort(ofGuest: id.vmid, $0.mac) == true }
-            .map { Device.Key(address: suspect.address.address, mac: $0.mac) }
+            .map { Device.Key(address: duplicate.address.address, mac: $0.mac) }
     }
 }

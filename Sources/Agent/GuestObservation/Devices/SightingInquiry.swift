@@ -11,18 +11,18 @@ struct SightingInquiry: Sendable {
     private static let witnessLimit = 4
 
     /// The sightings that are asked for. They share guest, NIC and pool.
-    let doubted: [DoubtedSighting]
+    let sightings: [SightingBehindGuest]
     /// The sightings that have not answered so far.
-    private(set) var open: [DoubtedSighting]
+    private(set) var open: [SightingBehindGuest]
     /// Whether the guest failed to answer anywhere in a round, so that its silence proves nothing.
     private(set) var isUndecided = false
     /// The NIC's own addresses, and then the other sightings behind it.
     private let witnesses: [Device.Key]
     private var round = 0
 
-    private init(_ doubted: [DoubtedSighting], witnesses: [Device.Key]) {
-        self.doubted = doubted
-        open = doubted
+    private init(_ sightings: [SightingBehindGuest], witnesses: [Device.Key]) {
+        self.sightings = sightings
+        open = sightings
         self.witnesses = Array(witnesses.prefix(Self.witnessLimit))
     }
 
@@ -33,7 +33,7 @@ struct SightingInquiry: Sendable {
     ///   - isDue: Whether a sighting is asked for. The others may show that the guest answers.
     ///   - reaches: Whether the asker can ask for an address.
     static func all(
-        among all: [DoubtedSighting], isDue: (DoubtedSighting) -> Bool,
+        among all: [SightingBehindGuest], isDue: (SightingBehindGuest) -> Bool,
         reaches: (IPAddress) -> Bool = { _ in true }
     ) -> [SightingInquiry] {
         let byNIC = Dictionary(grouping: all) { [$0.guest.id.description, $0.interface.key] }
@@ -51,18 +51,18 @@ struct SightingInquiry: Sendable {
             }
         }
         .sorted {
-            ($0.guest.id, $0.doubted[0].device.key) < ($1.guest.id, $1.doubted[0].device.key)
+            ($0.guest.id, $0.sightings[0].device.key) < ($1.guest.id, $1.sightings[0].device.key)
         }
     }
 
-    var guest: Guest { doubted[0].guest }
-    var interface: GuestInterface { doubted[0].interface }
-    var pool: ClaimPool { doubted[0].pool }
+    var guest: Guest { sightings[0].guest }
+    var interface: GuestInterface { sightings[0].interface }
+    var pool: ClaimPool { sightings[0].pool }
 
     var isOver: Bool { open.isEmpty || isUndecided || round == Self.rounds }
 
     /// What to ask in the next round, each at its own MAC address.
-    var questions: [Device.Key] { isOver ? [] : doubted.map(\.device.key) + witnesses }
+    var questions: [Device.Key] { isOver ? [] : sightings.map(\.device.key) + witnesses }
 
     /// Records who has answered in a round.
     mutating func record(_ answers: Set<Device.Key>) {
@@ -100,7 +100,7 @@ struct PortRoute: Sendable {
             + (isCertain && subnet.prefixLength <= 30 && subnet.network.isUsable
                 ? [subnet.network] : [])
         let vlans =
-            inquiry.doubted.compactMap(\.device.port?.vlan)
+            inquiry.sightings.compactMap(\.device.port?.vlan)
             + (known?.ports ?? []).compactMap(\.vlan)
         tags = [nil] + Set(vlans).filter { $0 != nic.vlan }.sorted { $0.number < $1.number }
     }

@@ -12,14 +12,14 @@ struct SightingSchedule: Sendable {
         let vmid: UInt32
         let sighting: Device.Key
 
-        init(_ doubted: DoubtedSighting) {
-            vmid = doubted.guest.id.vmid
-            sighting = doubted.device.key
+        init(_ sighting: SightingBehindGuest) {
+            vmid = sighting.guest.id.vmid
+            self.sighting = sighting.device.key
         }
     }
 
     private struct Entry {
-        let cause: DoubtedSighting.Cause?
+        let cause: SightingBehindGuest.RecheckReason?
         /// `nil` if nothing is left to ask.
         var dueSeconds: UInt64?
         var pause = GrowingPause()
@@ -27,7 +27,7 @@ struct SightingSchedule: Sendable {
 
     /// Whether starts and rivals are causes; otherwise only scans are.
     private let asks: Bool
-    private var all: [DoubtedSighting] = []
+    private var all: [SightingBehindGuest] = []
     private var entries: [Key: Entry] = [:]
 
     init(asks: Bool) { self.asks = asks }
@@ -36,16 +36,16 @@ struct SightingSchedule: Sendable {
     var nextSeconds: UInt64? { entries.values.compactMap(\.dueSeconds).min() }
 
     /// Takes over the sightings behind this host's guests.
-    mutating func update(_ doubted: [DoubtedSighting]) {
-        all = doubted
-        let pairs = doubted.map { sighting in
+    mutating func update(_ sightings: [SightingBehindGuest]) {
+        all = sightings
+        let pairs = sightings.map { sighting in
             let key = Key(sighting)
-            let cause = asks ? sighting.cause : nil
+            let cause = asks ? sighting.recheckReason : nil
             if let known = entries[key], known.cause == cause { return (key, known) }
             let due: UInt64? =
                 switch cause {
-                case .start(let seconds): seconds + DoubtedSighting.startSeconds
-                case .rival: 0
+                case .guestStart(let seconds): seconds + SightingBehindGuest.bootSeconds
+                case .usedByOther: 0
                 case nil: nil
                 }
             return (key, Entry(cause: cause, dueSeconds: due))
@@ -54,8 +54,8 @@ struct SightingSchedule: Sendable {
     }
 
     /// Makes the sightings due that a scan could not decide.
-    mutating func hurry(_ doubted: [DoubtedSighting]) {
-        for sighting in doubted { entries[Key(sighting)]?.dueSeconds = 0 }
+    mutating func hurry(_ sightings: [SightingBehindGuest]) {
+        for sighting in sightings { entries[Key(sighting)]?.dueSeconds = 0 }
     }
 
     /// The inquiries to make now.
@@ -69,15 +69,15 @@ struct SightingSchedule: Sendable {
     /// - Parameter isReported: The cluster has its outcome.
     mutating func recordOutcome(_ inquiry: SightingInquiry, isReported: Bool, atSeconds now: UInt64)
     {
-        for key in inquiry.doubted.map(Key.init) {
+        for key in inquiry.sightings.map(Key.init) {
             guard var entry = entries[key] else { continue }
             let repeated = now + UInt64(entry.pause.next().components.seconds)
             entry.dueSeconds =
                 switch entry.cause {
-                case .rival: repeated
-                case .start(let seconds) where now < seconds + DoubtedSighting.startSeconds:
-                    seconds + DoubtedSighting.startSeconds
-                case .start: inquiry.isUndecided || !isReported ? repeated : nil
+                case .usedByOther: repeated
+                case .guestStart(let seconds) where now < seconds + SightingBehindGuest.bootSeconds:
+                    seconds + SightingBehindGuest.bootSeconds
+                case .guestStart: inquiry.isUndecided || !isReported ? repeated : nil
                 case nil: nil
                 }
             entries[key] = entry

@@ -47,13 +47,13 @@ actor SightingWatch {
     func turn() async {
         let node = view.withValues { $0.picture.node }
         let now = WallClock.nowSeconds()
-        let changed = await stateStore.read { [index] state -> (UInt64, [DoubtedSighting])? in
+        let changed = await stateStore.read { [index] state -> (UInt64, [SightingBehindGuest])? in
             guard state.index != index, !node.isEmpty else { return nil }
             let state = copy state
-            let doubted = DoubtedSighting.all(in: state, atSeconds: now) {
+            let sightings = SightingBehindGuest.all(in: state, atSeconds: now) {
                 $0.node == node && state.mayListen(to: $0.id.vmid)
             }
-            return (state.index, doubted)
+            return (state.index, sightings)
         }
         if let changed {
             index = changed.0
@@ -69,7 +69,7 @@ actor SightingWatch {
     ) async {
         let now = WallClock.nowSeconds()
         let all = await stateStore.read {
-            DoubtedSighting.all(in: $0, atSeconds: now) { _ in true }
+            SightingBehindGuest.all(in: $0, atSeconds: now) { _ in true }
         }
         let answered = Set(answers.map { Device.Key(address: $0.address, mac: $0.mac) })
         var inquiries = SightingInquiry.all(

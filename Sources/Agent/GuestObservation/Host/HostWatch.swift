@@ -54,7 +54,7 @@ package struct HostWatch: Sendable {
         /// The log index at which the VMs to listen to were last chosen.
         var listenedIndex: UInt64?
         /// The log index at which the guests with competing addresses were last reported.
-        var contestedIndex: UInt64?
+        var changeChecksIndex: UInt64?
         /// Whether the last proposal changed a guest in the cluster state.
         var hasChanged = false
         var endings = EndingWatch()
@@ -90,7 +90,8 @@ package struct HostWatch: Sendable {
             connection.hold(proposer.orders)
             // A report may have freed the address that another guest of this host waits for.
             isRepeating =
-                !isRepeating && isDone && progress.hasChanged && !proposer.contested.isEmpty
+                !isRepeating && isDone && progress.hasChanged
+                && !proposer.guestsWithChangeChecks.isEmpty
             if isRepeating { continue }
             await view.signal.wait(until: isDone ? nextTurn(progress) : .now + Self.retryInterval)
         }
@@ -212,10 +213,10 @@ package struct HostWatch: Sendable {
     ) async -> Set<UInt32> {
         let (era, index) = await stateStore.read { (($0.level, $0.formerCluster), $0.index) }
         let isNewEra = era != progress.era
-        var contested = await progress.endings.guestsToReport(of: self, at: index)
-        if index != progress.contestedIndex { contested.formUnion(proposer.contested) }
-        progress.contestedIndex = index
-        guard isNewEra || now >= progress.nextReview else { return contested }
+        var vmids = await progress.endings.guestsToReport(of: self, at: index)
+        if index != progress.changeChecksIndex { vmids.formUnion(proposer.guestsWithChangeChecks) }
+        progress.changeChecksIndex = index
+        guard isNewEra || now >= progress.nextReview else { return vmids }
         progress.era = era
         progress.nextReview = now + Self.idleInterval
         let (node, guests) = view.withValues { ($0.picture.node, Set($0.picture.guests.keys)) }
@@ -225,7 +226,7 @@ package struct HostWatch: Sendable {
                 guard let guest = state.guest(numbered: vmid)?.guest else { return true }
                 return guest.node != node || guest.needsReview
             }
-        }.union(contested)
+        }.union(vmids)
     }
 
     /// Updates the observer's status, and logs changes of it.

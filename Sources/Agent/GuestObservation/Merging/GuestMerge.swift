@@ -55,7 +55,9 @@ package struct GuestMerge: Sendable {
 
     /// The guests with competing addresses on a NIC. The outcome depends on other guests'
     /// addresses.
-    var contested: Set<UInt32> { Set(orders.filter { !$0.value.contests.isEmpty }.keys) }
+    var guestsWithChangeChecks: Set<UInt32> {
+        Set(orders.filter { !$0.value.changeChecks.isEmpty }.keys)
+    }
 
     /// When the next grace period ends, which may change a report; `nil` if none is running.
     var nextReview: ContinuousClock.Instant? { gracePeriods?.nextReview }

@@ -58,7 +58,7 @@ package final class GuestProposer: Sendable {
     var orders: [UInt32: PortOrders] { values.withLock { $0.merge.orders } }
 
     /// The guests with competing addresses on a NIC, where the choice depends on other guests.
-    var contested: Set<UInt32> { values.withLock { $0.merge.contested } }
+    var guestsWithChangeChecks: Set<UInt32> { values.withLock { $0.merge.guestsWithChangeChecks } }
 
     /// Whether the state has caught up with the cluster.
     var isCurrent: Bool { values.withLock { $0.isCurrent } }

@@ -32,15 +32,15 @@ struct EntryProblems {
     /// A notice for each address whose device or whole network seems to have moved, sorted.
     private var moves: [(key: ScopedAddress, value: Problem)] {
         var notices: [ScopedAddress: Problem] = [:]
-        for left in StrandedAddress.all(in: state) { notices[left.address] = notice(left) }
+        for left in RecordsInOldNetwork.all(in: state) { notices[left.address] = notice(left) }
         for device in MovedDevice.all(in: state) { notices[device.entry.address] = notice(device) }
         return notices.sorted { $0.key < $1.key }
     }
 
-    private func notice(_ left: StrandedAddress) -> Problem {
+    private func notice(_ left: RecordsInOldNetwork) -> Problem {
         let name = state.ownEntry(at: left.address)?.name ?? left.records.first?.owner ?? .root
         return .networkMoved(
-            name, others: left.records.count - 1, at: left.address, to: "\(left.successor)")
+            name, others: left.records.count - 1, at: left.address, to: "\(left.newNetwork)")
     }
 
     private func notice(_ device: MovedDevice) -> Problem {

@@ -56,8 +56,8 @@ struct HearingProblems {
             let isPublished = { (address: IPAddress) in
                 state.isPublished(address, on: nic, of: guest)
             }
-            if let doubt = nic.doubt, isPublished(doubt.old) {
-                return notice(about: guest, doubt, on: nic)
+            if let change = nic.unconfirmedChange, isPublished(change.old) {
+                return notice(about: guest, change, on: nic)
             }
             if nic.lacksDHCPAnswer,
                 let address = nic.addresses(of: .ipv4).map(\.address.address).first(
@@ -75,10 +75,11 @@ struct HearingProblems {
         return validator.refusedAddress(of: guest, isNamed: true).map { notice(about: guest, $0) }
     }
 
-    func notice(about guest: Guest, _ doubt: AddressDoubt, on interface: GuestInterface) -> Problem
-    {
+    func notice(
+        about guest: Guest, _ change: UnconfirmedAddressChange, on interface: GuestInterface
+    ) -> Problem {
         let ending: Phrase =
-            interface.isConfigured(doubt.old)
+            interface.isConfigured(change.old)
             ? """
             correct ipconfig\(interface.key.dropFirst(3)) in its cloud-init settings, or install \
             the QEMU guest agent in it
@@ -87,13 +88,13 @@ struct HearingProblems {
         return Problem(
             .guestAddressDoubted, .guest(guest.id.vmid),
             """
-            \(guest.label) is published with \(doubt.old), but since \
-            \(UTCText.minute(doubt.sinceSeconds)) its \(interface.key) has been seen with \
-            \(doubt.new) and not with that address
+            \(guest.label) is published with \(change.old), but since \
+            \(UTCText.minute(change.sinceSeconds)) its \(interface.key) has been seen with \
+            \(change.new) and not with that address
             """,
             remedies: [
                 Remedy(
-                    "if it still has \(doubt.old), ping that address from its network",
+                    "if it still has \(change.old), ping that address from its network",
                     "if not, \(ending)"), .setAddress(of: guest.id.vmid),
             ])
     }

@@ -30,7 +30,7 @@ extension ReplicatedState {
         // What is only configured says less than what was seen.
         let seen = family.filter { !$0.origin.isConfigured }
         let evidence = seen.isEmpty ? family : seen
-        guard let other = evidence.first, interface.doubt?.new != address,
+        guard let other = evidence.first, interface.unconfirmedChange?.new != address,
             !interface.heard.contains(where: { $0.address == address && $0.hasStrongEvidence }),
             !evidence.contains(where: { $0.address.address == address })
         else { return nil }

@@ -31,7 +31,7 @@ extension GuestAnswer.Heard {
 
 extension GuestAnswer.Question {
     /// The outcome of asking a guest by ARP which address it uses, as the API shows it.
-    init(_ question: AddressQuestion) {
+    init(_ question: ARPCheckResult) {
         let old = question.old.map(\.description)
         let answer =
             switch question.answer {

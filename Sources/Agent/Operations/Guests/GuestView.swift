@@ -58,7 +58,7 @@ struct GuestView {
                     objection: validator.objection(to: heard, on: interface, of: guest))
             }
             shown.heard = heard.isEmpty ? nil : heard
-            shown.question = interface.question.map(GuestAnswer.Question.init)
+            shown.question = interface.arpResult.map(GuestAnswer.Question.init)
             return shown
         }
     }

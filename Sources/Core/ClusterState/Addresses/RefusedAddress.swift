@@ -56,7 +56,7 @@ extension HeardAddressValidator {
             else { continue }
             let other = interface.heard.first { other in
                 let isSilent =
-                    interface.question?.new == other.address && interface.question?.answer == .old
+                    interface.arpResult?.new == other.address && interface.arpResult?.answer == .old
                 return other.address.isIPv4 && other.evidence == .request && other.tag == known.tag
                     && !other.isAdded(to: known) && !isSilent && !guest.has(other.address)
                     && isMapped(other.address, on: interface)

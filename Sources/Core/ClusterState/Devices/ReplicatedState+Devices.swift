@@ -107,15 +107,15 @@ extension ReplicatedState {
         return nil
     }
 
-    /// The suspected duplicates that a host may ask about, in no particular order.
-    package func suspectedDuplicates(for node: String) -> [SuspectedDuplicate] {
+    /// The possible duplicates that a host may ask about, in no particular order.
+    package func possibleDuplicateIPs(for node: String) -> [PossibleDuplicateIP] {
         let own = (links[node]?.links ?? []).flatMap(\.addresses).map(\.network)
         let near = devices.networks.filter { pool, _ in
             pool.routingDomain == .global
                 && own.contains { $0.contains(pool.subnet) || pool.subnet.contains($0) }
         }
         return Set(near.values.flatMap { $0.devices.keys.map(\.address) })
-            .compactMap { SuspectedDuplicate(at: ScopedAddress($0), in: self) }
+            .compactMap { PossibleDuplicateIP(at: ScopedAddress($0), in: self) }
             .filter { $0.askers[node] != nil }
     }
 
@@ -148,11 +148,11 @@ extension ReplicatedState {
         let isRecent = now < conflict.seconds.adding(Device.Conflict.windowSeconds)
         var holder = soleUser(of: address)
         if conflict.isConfirmed {
-            guard let suspect = SuspectedDuplicate(at: address, in: self),
-                isRecent || isListening && !suspect.askers.isEmpty,
-                let party = suspect.parties.first(where: { $0.mac == conflict.holderMAC })
+            guard let duplicate = PossibleDuplicateIP(at: address, in: self),
+                isRecent || isListening && !duplicate.askers.isEmpty,
+                let claimant = duplicate.claimants.first(where: { $0.mac == conflict.holderMAC })
             else { return nil }
-            holder = party.user
+            holder = claimant.user
         } else {
             guard isRecent, let holder, (holder.mac ?? conflict.holderMAC) == conflict.holderMAC
             else { return nil }

@@ -127,8 +127,8 @@ extension GuestInterface {
         }
         gateways = try FieldReading.addresses(message.gateways, "interface.gateways")
         heard = try message.heard.map(HeardAddress.init)
-        question = message.hasQuestion ? try AddressQuestion(message.question) : nil
-        doubt = message.hasDoubt ? try AddressDoubt(message.doubt) : nil
+        arpResult = message.hasQuestion ? try ARPCheckResult(message.question) : nil
+        unconfirmedChange = message.hasDoubt ? try UnconfirmedAddressChange(message.doubt) : nil
         leases = try message.leases.map(Lease.init)
         ended = try message.ended.map(EndedAddress.init)
         silent = try FieldReading.addresses(message.silent, "interface.silent")
@@ -154,8 +154,8 @@ extension GuestInterface {
         message.addresses = addresses.map(\.message)
         message.gateways = gateways.map(\.description)
         message.heard = heard.map(\.message)
-        if let question { message.question = question.message }
-        if let doubt { message.doubt = doubt.message }
+        if let arpResult { message.question = arpResult.message }
+        if let unconfirmedChange { message.doubt = unconfirmedChange.message }
         message.leases = leases.map(\.message)
         message.ended = ended.map(\.message)
         message.silent = silent.map(\.description)

@@ -30,7 +30,7 @@ extension HeardAddress {
     }
 }
 
-extension AddressQuestion {
+extension ARPCheckResult {
     init(_ message: MessageAddressQuestion) throws(ClusterStateError) {
         self.init(
             old: message.hasOld
@@ -50,7 +50,7 @@ extension AddressQuestion {
     }
 }
 
-extension AddressDoubt {
+extension UnconfirmedAddressChange {
     init(_ message: MessageAddressDoubt) throws(ClusterStateError) {
         self.init(
             old: try FieldReading.address(message.old, "address_doubt.old"),

@@ -87,7 +87,7 @@ extension GuestPast {
     mutating func recordStart(of guest: Guest, after former: Guest, atSeconds now: UInt64) {
         guard guest.runState == .running else { return }
         guard former.runState == .running else { return startedSeconds = now }
-        let isStarting = now <= (startedSeconds ?? 0).adding(DoubtedSighting.startSeconds)
+        let isStarting = now <= (startedSeconds ?? 0).adding(SightingBehindGuest.bootSeconds)
         if !isStarting, guest.isRenumbered(since: former) { startedSeconds = now }
     }
 

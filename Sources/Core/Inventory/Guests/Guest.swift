@@ -138,9 +138,9 @@ package struct GuestInterface: Hashable, Sendable {
     /// Empty while the guest reports its addresses itself.
     package var heard: [HeardAddress] = []
     /// The last ARP probe sent on the NIC's bridge port, with its result.
-    package var question: AddressQuestion?
+    package var arpResult: ARPCheckResult?
     /// A suspected address change on this NIC that is not decided yet.
-    package var doubt: AddressDoubt?
+    package var unconfirmedChange: UnconfirmedAddressChange?
     /// The leases of the NIC's addresses, sorted. Also those of `ended` addresses that may return.
     package var leases: [Lease] = []
     /// Former addresses whose prefix or lease has ended, sorted.

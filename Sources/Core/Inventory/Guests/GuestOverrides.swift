@@ -52,7 +52,7 @@ extension Guest {
             found.isAlsoConfigured = true
             guest.interfaces[place].addresses = (guest.interfaces[place].addresses + [found])
                 .sorted()
-            guest.interfaces[place].doubt = nil
+            guest.interfaces[place].unconfirmedChange = nil
         }
         return guest
     }

@@ -2,26 +2,27 @@ package import Inventory
 
 /// The address checks that the agent asks the observer to run on the bridge ports of one VM.
 package struct PortOrders: Hashable, Sendable {
-    package var contests: [AddressContest]
+    package var changeChecks: [AddressChangeCheck]
     package var checks: [AddressCheck]
 
-    package init(contests: [AddressContest] = [], checks: [AddressCheck] = []) {
-        self.contests = contests
+    package init(changeChecks: [AddressChangeCheck] = [], checks: [AddressCheck] = []) {
+        self.changeChecks = changeChecks
         self.checks = checks
     }
 
-    package var count: Int { contests.count + checks.count }
+    package var count: Int { changeChecks.count + checks.count }
 
     /// The orders for one NIC, such as `net0`.
     package subscript(key: String) -> PortOrders {
         PortOrders(
-            contests: contests.filter { $0.key == key }, checks: checks.filter { $0.key == key })
+            changeChecks: changeChecks.filter { $0.key == key },
+            checks: checks.filter { $0.key == key })
     }
 }
 
 /// The agent's request that the observer check whether a VM's published IPv4 address is still in
 /// use, because other addresses are heard on the same NIC.
-package struct AddressContest: Hashable, Sendable {
+package struct AddressChangeCheck: Hashable, Sendable {
     /// The interface's key in the configuration, such as `net0`.
     package let key: String
     /// The VLAN tag that the guest itself puts on frames from these addresses; `nil` if untagged.
@@ -29,23 +30,24 @@ package struct AddressContest: Hashable, Sendable {
     /// The NIC's published address; `nil` if it has none and no observed address was accepted.
     package let old: IPAddress?
     /// The other addresses heard on the NIC, which may replace `old`; at most `HeardAddress.limit`.
-    package let rivals: [IPAddress]
-    /// The networks of `old` and `rivals`, where a lease or a configuration gives their prefix.
+    package let newAddresses: [IPAddress]
+    /// The networks of `old` and `newAddresses`, where a lease or a configuration gives their
+    /// prefix.
     package var networks: [CIDR] = []
     /// When a guest agent last saw the old address, in seconds since 1970; 0 if that is not known.
-    package var seenSeconds: UInt64 = 0
+    package var agentSeenSeconds: UInt64 = 0
     /// The old address was heard from another guest too.
     package var isShared = false
     /// Whether to listen for a DHCPACK: a lease is not accepted yet, and might be once confirmed.
-    package var awaitsGrant = false
+    package var awaitsDHCPAck = false
     /// Whether the observer may send the guest ARP requests. Otherwise it only listens.
-    package var mayAsk = false
+    package var mayProbe = false
 
-    package init(key: String, tag: VLANID?, old: IPAddress?, rivals: [IPAddress]) {
+    package init(key: String, tag: VLANID?, old: IPAddress?, newAddresses: [IPAddress]) {
         self.key = key
         self.tag = tag
         self.old = old
-        self.rivals = rivals
+        self.newAddresses = newAddresses
     }
 }
 

@@ -7,9 +7,9 @@ package struct HeardPort: Hashable, Sendable {
     package var addresses: [HeardAddress]
     /// The result of the last ARP check between a published address and a competing one. There is
     /// at most one for untagged traffic and one for each VLAN that the guest tags itself.
-    package var questions: [AddressQuestion] = []
+    package var arpResults: [ARPCheckResult] = []
     /// Published addresses that have been silent for a minute since another one was heard.
-    package var doubts: [AddressDoubt] = []
+    package var unconfirmedChanges: [UnconfirmedAddressChange] = []
     /// Published addresses that have been silent for five minutes since another one was heard.
     package var missing: [IPAddress] = []
     /// The latest leases that the guest has got, renewed or released, sorted.

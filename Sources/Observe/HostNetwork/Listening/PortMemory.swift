@@ -24,11 +24,11 @@ package struct PortMemory: Sendable {
     private var list: HeardList
     private var ipv6: PortIPv6
     /// The state of each check between a published address and competing ones, keyed by the guest's
-    /// own VLAN tag. It is kept after the agent withdraws the request (`AddressContest`), so that
-    /// an agent restart does not repeat finished checks.
-    private var trials: [VLANID?: AddressTrial] = [:]
-    private var contested: Set<VLANID?> = []
-    private var questions: [VLANID?: AddressQuestion] = [:]
+    /// own VLAN tag. It is kept after the agent withdraws the request (`AddressChangeCheck`), so
+    /// that an agent restart does not repeat finished checks.
+    private var trials: [VLANID?: AddressChangeDetector] = [:]
+    private var tagsWithChangeCheck: Set<VLANID?> = []
+    private var arpResults: [VLANID?: ARPCheckResult] = [:]
     /// The guest's last request to DHCP servers in each VLAN.
     private var asked: [VLANID?: LeaseRequest] = [:]
     private var firmware: (address: IPAddress, until: ContinuousClock.Instant)?
@@ -54,9 +54,11 @@ package struct PortMemory: Sendable {
     /// The addresses learned on this port and the results of their checks, for the agent.
     package var heard: HeardPort {
         var port = HeardPort(addresses: list.addresses)
-        port.questions = questions.values.sorted { ($0.seconds, $0.new) < ($1.seconds, $1.new) }
-        port.doubts = open.compactMap { $0.doubt(at: now) }.sorted { $0.old < $1.old }
-        port.missing = open.filter { $0.missingSince(at: now) != nil }.compactMap(\.contest.old)
+        port.arpResults = arpResults.values.sorted { ($0.seconds, $0.new) < ($1.seconds, $1.new) }
+        port.unconfirmedChanges = open.compactMap { $0.unconfirmedChange(at: now) }.sorted {
+            $0.old < $1.old
+        }
+        port.missing = open.filter { $0.missingSince(at: now) != nil }.compactMap(\.check.old)
             .sorted()
         port.leases = leases.leases + ipv6.leases.leases
         port.lacksDHCPAnswer = leases.unansweredFrom.map { now >= $0 } ?? false
@@ -69,11 +71,11 @@ package struct PortMemory: Sendable {
     /// Whether a new lease is held back for an ARP check, which takes less than half a second.
     package var holdsLease: Bool { heldLease != nil }
 
-    private var open: [AddressTrial] { contested.compactMap { trials[$0] } }
+    private var open: [AddressChangeDetector] { tagsWithChangeCheck.compactMap { trials[$0] } }
 
     /// Whether the socket should capture DHCP replies to the guest.
     package func wantsDHCPReplies(at now: ContinuousClock.Instant) -> Bool {
-        now < replyCaptureEnd || open.contains(where: \.contest.awaitsGrant)
+        now < replyCaptureEnd || open.contains(where: \.check.awaitsDHCPAck)
     }
 
     /// Whether the socket should sample the guest's next IPv4 packet for its source address.
@@ -90,7 +92,7 @@ package struct PortMemory: Sendable {
     package func nextChange(after now: ContinuousClock.Instant) -> ContinuousClock.Instant? {
         var times = [replyCaptureEnd, needsSamples ? nextSample : nil, leases.unansweredFrom]
         times += checks.map(\.nextStep) + open.flatMap(\.changes) + ipv6.changes
-        if !contested.isEmpty || !checks.isEmpty { times += probes.map(\.until) }
+        if !tagsWithChangeCheck.isEmpty || !checks.isEmpty { times += probes.map(\.until) }
         return times.compactMap(\.self).filter { $0 > now }.min()
     }
 
@@ -108,23 +110,23 @@ package struct PortMemory: Sendable {
             check.order = order
             return check
         }
-        hold(orders.contests)
+        hold(orders.changeChecks)
     }
 
-    private mutating func hold(_ contests: [AddressContest]) {
-        contested = Set(contests.prefix(HeardAddress.limit).map(\.tag))
-        for contest in contests.prefix(HeardAddress.limit) {
-            if let trial = trials[contest.tag], trial.contest.old == contest.old {
-                trials[contest.tag]?.update(to: contest)
+    private mutating func hold(_ changeChecks: [AddressChangeCheck]) {
+        tagsWithChangeCheck = Set(changeChecks.prefix(HeardAddress.limit).map(\.tag))
+        for check in changeChecks.prefix(HeardAddress.limit) {
+            if let trial = trials[check.tag], trial.check.old == check.old {
+                trials[check.tag]?.update(to: check)
             } else {
-                trials[contest.tag] = AddressTrial(
-                    contest, oldSign: contest.old.flatMap { list.hearings[$0] })
+                trials[check.tag] = AddressChangeDetector(
+                    check, oldSign: check.old.flatMap { list.hearings[$0] })
             }
         }
         // Drop unfinished trials that are no longer requested: their state would be stale by the
         // next request.
         trials = trials.filter { tag, trial in
-            contested.contains(tag) || trial.inquiry == nil && !trial.wantsSamples
+            tagsWithChangeCheck.contains(tag) || trial.inquiry == nil && !trial.wantsSamples
         }
     }
 
@@ -146,25 +148,26 @@ package struct PortMemory: Sendable {
         self.now = now.instant
         probes.removeAll { $0.until <= now.instant }
         var requests = advanceChecks(to: now)
-        for tag in contested where !holdsLease {
+        for tag in tagsWithChangeCheck where !holdsLease {
             guard var trial = trials[tag] else { continue }
             let isProbed = { [probes] address in probes.contains { $0.address == address } }
             requests += trial.advance(to: now, heard: list.hearings, isProbed: isProbed)
-            if let (question, outdated) = trial.conclude(
+            if let (result, outdated) = trial.conclude(
                 at: list.next(at: now), heard: list.hearings)
             {
-                questions[tag] = question
+                arpResults[tag] = result
                 list.remove { outdated.contains($0.address) }
                 requests += trial.advance(to: now, heard: list.hearings, isProbed: isProbed)
             }
-            if let since = trial.missingSince(at: now.instant), let old = trial.contest.old {
+            if let since = trial.missingSince(at: now.instant), let old = trial.check.old {
                 list.remove(
-                    on: tag, quietSince: since, but: trial.doubt(at: now.instant)?.new ?? old)
+                    on: tag, quietSince: since,
+                    but: trial.unconfirmedChange(at: now.instant)?.new ?? old)
             }
             trials[tag] = trial
         }
-        let tags = Set(list.addresses.map(\.tag)).union(contested)
-        questions = questions.filter { tags.contains($0.key) }
+        let tags = Set(list.addresses.map(\.tag)).union(tagsWithChangeCheck)
+        arpResults = arpResults.filter { tags.contains($0.key) }
         trials = trials.filter { tags.contains($0.key) }
         return requests
             + ipv6.advance(
@@ -325,7 +328,7 @@ package struct PortMemory: Sendable {
         pendingSamples = max(0, pendingSamples - 1)
         let isConfirmed =
             sampled.contains(heard.address) || list.hasStrongEvidence(heard.address)
-            || trials[heard.tag]?.contest.old == heard.address
+            || trials[heard.tag]?.check.old == heard.address
         sampled = sampled.suffix(HeardAddress.limit - 1) + [heard.address]
         if isConfirmed, !isFirmwareAddress(heard.address, now) { hear(heard, at: now) }
     }
@@ -367,7 +370,7 @@ package struct PortMemory: Sendable {
         guard let (heard, isRenewal) = heldLease.take() else { return }
         if !isRenewal {
             trials[heard.tag] = nil
-            questions[heard.tag] = nil
+            arpResults[heard.tag] = nil
             sampled = []
         }
         let alive = checks.filter { $0.progress == .answered }.map(\.order.address).filter {

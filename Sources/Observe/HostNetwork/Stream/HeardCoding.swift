@@ -11,16 +11,16 @@ extension FrameWriter {
             writer.put(heard.otherMAC?.bits ?? .max)
             writer.put(heard.isAnnounced)
         }
-        put(port.questions) { writer, question in
-            writer.put(question.old)
-            writer.put(question.new)
-            writer.put(question.answer.rawValue)
-            writer.put(question.seconds)
+        put(port.arpResults) { writer, result in
+            writer.put(result.old)
+            writer.put(result.new)
+            writer.put(result.answer.rawValue)
+            writer.put(result.seconds)
         }
-        put(port.doubts) { writer, doubt in
-            writer.put(doubt.old)
-            writer.put(doubt.new)
-            writer.put(doubt.sinceSeconds)
+        put(port.unconfirmedChanges) { writer, change in
+            writer.put(change.old)
+            writer.put(change.new)
+            writer.put(change.sinceSeconds)
         }
         put(port.missing) { $0.put($1) }
         put(port.filtersMACs)
@@ -39,7 +39,7 @@ extension FrameWriter {
     mutating func put(_ orders: [UInt32: PortOrders]) {
         put(orders) { writer, guest in
             writer.put(guest.key)
-            writer.put(guest.value.contests) { $0.put($1) }
+            writer.put(guest.value.changeChecks) { $0.put($1) }
             writer.put(guest.value.checks) { $0.put($1) }
         }
     }
@@ -53,14 +53,14 @@ extension FrameWriter {
         for flag in [check.isOfLease, check.mayAsk] { put(flag) }
     }
 
-    private mutating func put(_ contest: AddressContest) {
-        put(contest.key)
-        put(UInt32(contest.tag?.number ?? 0))
-        put(contest.old)
-        put(contest.rivals) { $0.put($1) }
-        put(contest.networks) { $0.put(network: $1) }
-        put(contest.seenSeconds)
-        for flag in [contest.isShared, contest.awaitsGrant, contest.mayAsk] {
+    private mutating func put(_ check: AddressChangeCheck) {
+        put(check.key)
+        put(UInt32(check.tag?.number ?? 0))
+        put(check.old)
+        put(check.newAddresses) { $0.put($1) }
+        put(check.networks) { $0.put(network: $1) }
+        put(check.agentSeenSeconds)
+        for flag in [check.isShared, check.awaitsDHCPAck, check.mayProbe] {
             put(flag)
         }
     }
@@ -78,16 +78,16 @@ extension FrameWriter {
 extension FrameReader {
     mutating func heardPort() throws(FrameError) -> HeardPort {
         var port = HeardPort(addresses: try few { reader throws(FrameError) in try reader.heard() })
-        port.questions = try few { reader throws(FrameError) in
+        port.arpResults = try few { reader throws(FrameError) in
             let old = try reader.optionalIP()
             let new = try reader.ip()
-            guard let answer = AddressQuestion.Answer(rawValue: try reader.u8()) else {
+            guard let answer = ARPCheckResult.Answer(rawValue: try reader.u8()) else {
                 throw FrameError.malformed
             }
-            return AddressQuestion(old: old, new: new, answer: answer, seconds: try reader.u64())
+            return ARPCheckResult(old: old, new: new, answer: answer, seconds: try reader.u64())
         }
-        port.doubts = try few { reader throws(FrameError) in
-            AddressDoubt(
+        port.unconfirmedChanges = try few { reader throws(FrameError) in
+            UnconfirmedAddressChange(
                 old: try reader.ip(), new: try reader.ip(), sinceSeconds: try reader.u64())
         }
         port.missing = try few { reader throws(FrameError) in try reader.ip() }
@@ -105,9 +105,11 @@ extension FrameReader {
     mutating func portOrders() throws(FrameError) -> [UInt32: PortOrders] {
         let guests = try list { reader throws(FrameError) in
             let vmid = try reader.u32()
-            let contests = try reader.list { reader throws(FrameError) in try reader.contest() }
+            let changeChecks = try reader.list { reader throws(FrameError) in
+                try reader.changeCheck()
+            }
             let checks = try reader.list { reader throws(FrameError) in try reader.check() }
-            return (vmid, PortOrders(contests: contests, checks: checks))
+            return (vmid, PortOrders(changeChecks: changeChecks, checks: checks))
         }
         return Dictionary(guests) { $1 }
     }
@@ -145,19 +147,19 @@ extension FrameReader {
         return heard
     }
 
-    private mutating func contest() throws(FrameError) -> AddressContest {
-        var contest = AddressContest(
+    private mutating func changeCheck() throws(FrameError) -> AddressChangeCheck {
+        var check = AddressChangeCheck(
             key: try text(), tag: VLANID(Int(try u32())), old: try optionalIP(),
-            rivals: try few { reader throws(FrameError) in try reader.ip() })
-        contest.networks = try few { reader throws(FrameError) in
+            newAddresses: try few { reader throws(FrameError) in try reader.ip() })
+        check.networks = try few { reader throws(FrameError) in
             try reader.network()
         }
-        contest.seenSeconds = try u64()
-        contest.isShared = try flag()
-        contest.awaitsGrant = try flag()
-        contest.mayAsk = try flag()
-        try Self.requireIPv4([contest.old] + contest.rivals + contest.networks.map(\.network))
-        return contest
+        check.agentSeenSeconds = try u64()
+        check.isShared = try flag()
+        check.awaitsDHCPAck = try flag()
+        check.mayProbe = try flag()
+        try Self.requireIPv4([check.old] + check.newAddresses + check.networks.map(\.network))
+        return check
     }
 
     /// Throws unless all addresses are usable IPv4 addresses. The observer runs as root, and builds

@@ -18,8 +18,8 @@ package enum HostRequest: UInt8, Sendable {
 
     /// The most VMIDs in one request.
     static let maximumListened = 100_000
-    /// The most `AddressContest` and `AddressCheck` values, counted together, that the agent sends
-    /// in one `portOrders` request. The limit keeps the request within one frame.
+    /// The most `AddressChangeCheck` and `AddressCheck` values, counted together, that the agent
+    /// sends in one `portOrders` request. The limit keeps the request within one frame.
     static let maximumPortOrders = 10_000
 }
 

@@ -88,7 +88,8 @@ extension ProblemSamples {
                 about: guest, RefusedAddress(interface: nic, heard: other, objection: $0))
         } + [
             hearing.notice(
-                about: guest, AddressDoubt(old: own, new: other.address, sinceSeconds: now), on: nic
+                about: guest,
+                UnconfirmedAddressChange(old: own, new: other.address, sinceSeconds: now), on: nic
             ),
             hearing.notice(about: guest, unanswered: nic, at: own),
             hearing.notice(about: guest, silent: own, on: nic),

@@ -29,7 +29,7 @@ struct AddressChoice {
             report.guest.interfaces[index] = choice.stored(validator)
             missing.formUnion(choice.familiesInGracePeriod(validator))
             for link in choice.links {
-                orders.contests += [link.contest(&validator)].compactMap(\.self)
+                orders.changeChecks += [link.changeCheck(&validator)].compactMap(\.self)
                 orders.checks += link.checks(&validator)
             }
             orders.checks += choice.ipv6Checks(validator)

@@ -72,7 +72,7 @@ struct HeardLink {
 
     /// Returns the addresses that did not answer an ARP check while a competing address did.
     func notAnswering() -> [GuestAddress] {
-        let answered = port.questions.filter {
+        let answered = port.arpResults.filter {
             $0.answer == .new && $0.seconds >= choice.facts.guest.seenSeconds
         }
         return ending(
@@ -117,7 +117,7 @@ struct HeardLink {
             && choice.heard.contains {
                 $0.address == old && $0.hasStrongEvidence && !isShared($0, validator)
             }
-            && (answers || !port.questions.contains { $0.old == old })
+            && (answers || !port.arpResults.contains { $0.old == old })
     }
 
     private var unheard: [GuestAddress] { present.filter { port[$0.address.address] == nil } }
@@ -144,7 +144,7 @@ struct HeardLink {
             !present.contains { $0.address.address == entry.address }
         }
         let usable = open.filter { entry in
-            let hasAnswered = port.questions.contains {
+            let hasAnswered = port.arpResults.contains {
                 $0.new == entry.address && $0.answer == .new
             }
             if entry.otherMAC != nil {
@@ -190,29 +190,32 @@ struct HeardLink {
 
     /// Returns a request to check the current address against the others heard on the link; `nil`
     /// if there are no others.
-    func contest(_ validator: inout HeardAddressValidator) -> AddressContest? {
+    func changeCheck(_ validator: inout HeardAddressValidator) -> AddressChangeCheck? {
         // Leave out unusable addresses such as 0.0.0.0, which make the observer disconnect.
         let known = present.map(\.address.address).filter(\.isUsable)
         let heard = candidates.filter { port[$0.address] != nil }
-        var rivals = heard.filter { !known.contains($0.address) }
+        var newAddresses = heard.filter { !known.contains($0.address) }
         var old = known.first { port[$0] == nil } ?? known.first
-        if rivals.isEmpty || old == nil, let givenUp, givenUp.address.address.isUsable {
+        if newAddresses.isEmpty || old == nil, let givenUp, givenUp.address.address.isUsable {
             // The configured address may still be in use alongside the lease that replaced it.
             old = givenUp.address.address
-            rivals = heard
+            newAddresses = heard
         }
-        guard !rivals.isEmpty else { return nil }
-        var contest = AddressContest(
-            key: interface.key, tag: tag, old: old, rivals: rivals.map(\.address).sorted())
-        contest.networks = Set(([old] + contest.rivals).compactMap { network(of: $0, &validator) })
-            .sorted().suffix(HeardAddress.limit)
-        contest.seenSeconds = choice.facts.guest.seenSeconds
-        contest.isShared =
+        guard !newAddresses.isEmpty else { return nil }
+        var check = AddressChangeCheck(
+            key: interface.key, tag: tag, old: old,
+            newAddresses: newAddresses.map(\.address).sorted())
+        check.networks = Set(
+            ([old] + check.newAddresses).compactMap { network(of: $0, &validator) }
+        )
+        .sorted().suffix(HeardAddress.limit)
+        check.agentSeenSeconds = choice.facts.guest.seenSeconds
+        check.isShared =
             old.map { validator.isShared($0, on: interface, of: choice.guest) } ?? false
-        contest.awaitsGrant =
-            known.isEmpty && rivals.contains { $0.hasStrongEvidence && $0.evidence < .grant }
-        contest.mayAsk = choice.facts.guest.mayAsk && choice.guest.runState != .paused
-        return contest
+        check.awaitsDHCPAck =
+            known.isEmpty && newAddresses.contains { $0.hasStrongEvidence && $0.evidence < .grant }
+        check.mayProbe = choice.facts.guest.mayAsk && choice.guest.runState != .paused
+        return check
     }
 
     /// Returns the ARP checks to request for the link's addresses. A leased address is checked when

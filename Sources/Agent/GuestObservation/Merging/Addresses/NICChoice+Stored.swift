@@ -33,11 +33,13 @@ extension NICChoice {
             isOnWire && facts.port.lacksDHCPAnswer && facts.reported.sightings(of: .ipv4).isEmpty
         guard usesPort else { return nic }
         nic.silent = Set(nic.addresses.filter(isSilent).map(\.address.address)).sorted()
-        nic.question = question
-        nic.doubt = (facts.port.doubts + [openDoubt].compactMap(\.self)).first { [nic] doubt in
-            nic.addresses.contains { !$0.isGivenUp && $0.address.address == doubt.old }
-                && nic.heard.contains { $0.address == doubt.new } && !nic.has(doubt.new)
-        }
+        nic.arpResult = arpResult
+        nic.unconfirmedChange =
+            (facts.port.unconfirmedChanges + [storedUnconfirmedChange].compactMap(\.self)).first {
+                [nic] change in
+                nic.addresses.contains { !$0.isGivenUp && $0.address.address == change.old }
+                    && nic.heard.contains { $0.address == change.new } && !nic.has(change.new)
+            }
         return nic
     }
 
@@ -88,9 +90,9 @@ extension NICChoice {
 
     /// The result of the last ARP check. If it repeats within an hour, the stored one is kept, to
     /// avoid a write to the replicated log.
-    private var question: AddressQuestion? {
-        guard let last = facts.port.questions.last, let known = facts.former?.question else {
-            return facts.port.questions.last ?? facts.former?.question
+    private var arpResult: ARPCheckResult? {
+        guard let last = facts.port.arpResults.last, let known = facts.former?.arpResult else {
+            return facts.port.arpResults.last ?? facts.former?.arpResult
         }
         let isSame = (known.old, known.new, known.answer) == (last.old, last.new, last.answer)
         return isSame && last.seconds < known.seconds + 3_600 ? known : last
@@ -98,10 +100,11 @@ extension NICChoice {
 
     /// A stored suspicion of an address change that is still unresolved. It may predate an observer
     /// restart or a migration.
-    private var openDoubt: AddressDoubt? {
-        guard let doubt = facts.former?.doubt, facts.port[doubt.old] == nil,
-            !facts.port.questions.contains(where: { $0.old == doubt.old && $0.answer != .unclear })
+    private var storedUnconfirmedChange: UnconfirmedAddressChange? {
+        guard let change = facts.former?.unconfirmedChange, facts.port[change.old] == nil,
+            !facts.port.arpResults.contains(where: { $0.old == change.old && $0.answer != .unclear }
+            )
         else { return nil }
-        return doubt
+        return change
     }
 }

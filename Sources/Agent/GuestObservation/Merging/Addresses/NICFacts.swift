@@ -115,7 +115,7 @@ struct NICFacts {
 
     /// Whether the VM has answered an ARP check for the address since its last new lease.
     func answers(for address: IPAddress) -> Bool {
-        guard let question = port.questions.last(where: { $0.old == address }) else {
+        guard let question = port.arpResults.last(where: { $0.old == address }) else {
             return port.checks[address] == .answered
         }
         return question.answer == .old || question.answer == .both

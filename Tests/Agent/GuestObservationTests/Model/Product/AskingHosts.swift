@@ -35,7 +35,7 @@ struct AskingHosts {
         for node in schedules.keys.sorted() {
             if hasChanged {
                 schedules[node]?.update(
-                    DoubtedSighting.all(in: state, atSeconds: now) { $0.node == node })
+                    SightingBehindGuest.all(in: state, atSeconds: now) { $0.node == node })
             }
             for var inquiry in schedules[node]?.due(atSeconds: now) ?? [] {
                 let route = PortRoute(for: inquiry, among: state.networks.all())
@@ -52,7 +52,7 @@ struct AskingHosts {
     func scan(_ state: ReplicatedState, atSeconds now: UInt64, _ respond: ListeningHosts.Responder)
         -> [DeviceReport]
     {
-        let all = DoubtedSighting.all(in: state, atSeconds: now) { _ in true }
+        let all = SightingBehindGuest.all(in: state, atSeconds: now) { _ in true }
         return SightingInquiry.all(among: all) { _ in true }.compactMap { inquiry in
             var inquiry = inquiry
             finish(&inquiry, respond)

@@ -42,12 +42,13 @@ struct ListeningBridges {
         index = hosts.state.index
         for node in ListeningHosts.nodes {
             if hasChanged {
-                schedules[node, default: .init()].update(hosts.state.suspectedDuplicates(for: node))
+                schedules[node, default: .init()].update(
+                    hosts.state.possibleDuplicateIPs(for: node))
             }
             for suspect in schedules[node]?.due(atSeconds: now) ?? [] {
                 let users = world.users.mapValues { $0.map { MACAddress($0) } }
                 let answers = (0..<3).reduce(into: Set<Device.Key>()) { answers, _ in
-                    let questions = suspect.questions(after: answers)
+                    let questions = suspect.requests(after: answers)
                     answers.formUnion(
                         questions.filter { users[$0.address]?.contains($0.mac) == true })
                 }

@@ -434,7 +434,9 @@ struct ListeningHosts {
             }
         }
         guard hasChanged else { return }
-        for vmid in merges.values.flatMap(\.contested).sorted() { try sendReport(vmid) }
+        for vmid in merges.values.flatMap(\.guestsWithChangeChecks).sorted() {
+            try sendReport(vmid)
+        }
     }
 
     private mutating func report(of vmid: UInt32, on node: String) -> GuestReport? {

@@ -15,7 +15,7 @@ struct Hearing: Sendable {
 ///     at rest ── a rival is heard ──> suspicion ── 1 min ──> doubt ── 5 min ──> missing
 ///        ^                               │ asks
 ///        └─ the old one is heard or answers ┴─ only a rival answers ──> decided
-struct AddressTrial: Sendable {
+struct AddressChangeDetector: Sendable {
     /// The ARP inquiries made about one rival address of late, and their result.
     private struct Attempts {
         /// When this record expires, so that the rival may be queried again.
@@ -27,7 +27,7 @@ struct AddressTrial: Sendable {
         var isHarmless = false
     }
 
-    private static let doubtLength = Duration.seconds(60)
+    private static let reportDelay = Duration.seconds(60)
     private static let watchLength = Duration.seconds(300)
     /// The most consecutive inquiries about one rival. One is not enough, since the guest may be in
     /// the middle of changing its addresses.
@@ -35,7 +35,7 @@ struct AddressTrial: Sendable {
     /// The most rivals in one inquiry.
     private static let rivalLimit = 3
 
-    private(set) var contest: AddressContest
+    private(set) var check: AddressChangeCheck
     /// When the guest last used the old address or answered for it.
     private var oldSign: Hearing?
     /// A rival seen after the old address was last used, and when the first such rival was noticed.
@@ -50,20 +50,20 @@ struct AddressTrial: Sendable {
     /// Only a rival answered, and the old address was not heard since.
     private var isDecided = false
 
-    init(_ contest: AddressContest, oldSign: Hearing?) {
-        self.contest = contest
+    init(_ check: AddressChangeCheck, oldSign: Hearing?) {
+        self.check = check
         self.oldSign = oldSign
     }
 
     /// Takes over new rivals for the same old address.
-    mutating func update(to contest: AddressContest) {
+    mutating func update(to check: AddressChangeCheck) {
         // An address that turns up at another guest may have moved there.
-        if contest.isShared, !self.contest.isShared { attempts = [:] }
-        attempts = attempts.filter { contest.rivals.contains($0.key) }
-        pauses = pauses.filter { contest.rivals.contains($0.key) }
-        repeated.formIntersection(contest.rivals)
-        if !contest.mayAsk { inquiry = nil }
-        self.contest = contest
+        if check.isShared, !self.check.isShared { attempts = [:] }
+        attempts = attempts.filter { check.newAddresses.contains($0.key) }
+        pauses = pauses.filter { check.newAddresses.contains($0.key) }
+        repeated.formIntersection(check.newAddresses)
+        if !check.mayProbe { inquiry = nil }
+        self.check = check
     }
 
     /// Whether the observer should sample the source addresses of the guest's packets.
@@ -71,11 +71,12 @@ struct AddressTrial: Sendable {
 
     /// Reports that a rival may have replaced the old address; `nil` until the old address has
     /// stayed unseen for a minute after a rival appeared.
-    func doubt(at now: ContinuousClock.Instant) -> AddressDoubt? {
-        guard let suspicion, let old = contest.old,
-            now >= suspicion.since.instant + Self.doubtLength
+    func unconfirmedChange(at now: ContinuousClock.Instant) -> UnconfirmedAddressChange? {
+        guard let suspicion, let old = check.old,
+            now >= suspicion.since.instant + Self.reportDelay
         else { return nil }
-        return AddressDoubt(old: old, new: suspicion.rival, sinceSeconds: suspicion.since.seconds)
+        return UnconfirmedAddressChange(
+            old: old, new: suspicion.rival, sinceSeconds: suspicion.since.seconds)
     }
 
     /// When the old address went missing; `nil` until it has been missing for five minutes.
@@ -87,7 +88,7 @@ struct AddressTrial: Sendable {
     var changes: [ContinuousClock.Instant] {
         let since = suspicion?.since.instant
         return [
-            inquiry?.nextStep, since.map { $0 + Self.doubtLength },
+            inquiry?.nextStep, since.map { $0 + Self.reportDelay },
             since.map { $0 + Self.watchLength }, attempts.values.map(\.end).min(),
         ]
         .compactMap(\.self)
@@ -96,7 +97,7 @@ struct AddressTrial: Sendable {
     // MARK: Frames
 
     mutating func hear(_ address: IPAddress, _ hearing: Hearing) {
-        guard address == contest.old else { return }
+        guard address == check.old else { return }
         oldSign = hearing
         suspicion = nil
         isDecided = false
@@ -111,7 +112,7 @@ struct AddressTrial: Sendable {
     /// address for conflicts or gives up its lease.
     mutating func forget(_ address: IPAddress) {
         if inquiry?.targets.contains(address) ?? false { inquiry = nil }
-        attempts = attempts.filter { address != contest.old && $0.key != address }
+        attempts = attempts.filter { address != check.old && $0.key != address }
     }
 
     // MARK: Time
@@ -127,20 +128,20 @@ struct AddressTrial: Sendable {
         attempts = attempts.filter { now.instant < $0.value.end }
         let suspects = suspects(among: heard)
         let own = suspects.first { heard[$0]?.isFromOtherMAC == false }
-        if own == nil || contest.old == nil {
+        if own == nil || check.old == nil {
             suspicion = nil
         } else if let own, !(suspicion.map { suspects.contains($0.rival) } ?? false) {
             suspicion = (own, suspicion?.since ?? now)
         }
-        let quiet = contest.rivals.filter {
+        let quiet = check.newAddresses.filter {
             repeated.contains($0) && !suspects.contains($0) && attempts[$0]?.isSettled != true
         }
         let asked = (suspects + quiet).prefix(Self.rivalLimit)
-        let targets = [contest.old].compactMap(\.self) + asked
-        if inquiry == nil, contest.mayAsk, !targets.contains(where: isProbed),
+        let targets = [check.old].compactMap(\.self) + asked
+        if inquiry == nil, check.mayProbe, !targets.contains(where: isProbed),
             asked.contains(where: { attempts[$0]?.isSettled != true })
         {
-            inquiry = Inquiry(for: targets, in: contest.networks, tag: contest.tag, at: now.instant)
+            inquiry = Inquiry(for: targets, in: check.networks, tag: check.tag, at: now.instant)
         }
         return inquiry?.advance(to: now.instant) ?? []
     }
@@ -149,11 +150,12 @@ struct AddressTrial: Sendable {
     /// address, only rivals sent from a MAC address other than the NIC's are returned.
     private func suspects(among heard: [IPAddress: Hearing]) -> [IPAddress] {
         guard !isDecided else { return [] }
-        let rivals = contest.rivals.compactMap { rival in heard[rival].map { (rival, $0) } }
+        let rivals = check.newAddresses.compactMap { rival in heard[rival].map { (rival, $0) } }
         return rivals.filter { rival, hearing in
-            hearing.order > (oldSign?.order ?? 0) && hearing.moment.seconds >= contest.seenSeconds
+            hearing.order > (oldSign?.order ?? 0)
+                && hearing.moment.seconds >= check.agentSeenSeconds
                 && attempts[rival]?.isHarmless != true
-                && (contest.old != nil || hearing.isFromOtherMAC)
+                && (check.old != nil || hearing.isFromOtherMAC)
         }
         .sorted { $0.1.order > $1.1.order }.map(\.0)
     }
@@ -164,10 +166,10 @@ struct AddressTrial: Sendable {
     /// - Parameter sign: the current time and frame sequence number of the port.
     mutating func conclude(
         at sign: Hearing, heard: [IPAddress: Hearing]
-    ) -> (question: AddressQuestion, outdated: [IPAddress])? {
+    ) -> (question: ARPCheckResult, outdated: [IPAddress])? {
         guard let asked = inquiry, asked.isOver else { return nil }
         inquiry = nil
-        let rivals = asked.targets.filter { $0 != contest.old }
+        let rivals = asked.targets.filter { $0 != check.old }
         let alive = rivals.first(where: asked.didAlwaysAnswer)
         guard let new = alive ?? rivals.first else { return nil }
         let answer = answer(of: asked, hasRival: alive != nil)
@@ -187,23 +189,23 @@ struct AddressTrial: Sendable {
             }
             attempts[rival] = fared
         }
-        if let old = contest.old, answer == .old || answer == .both { hear(old, sign) }
-        let question = AddressQuestion(
-            old: contest.old, new: new, answer: answer, seconds: sign.moment.seconds)
+        if let old = check.old, answer == .old || answer == .both { hear(old, sign) }
+        let question = ARPCheckResult(
+            old: check.old, new: new, answer: answer, seconds: sign.moment.seconds)
         guard answer == .new else { return (question, []) }
         isDecided = true
         suspicion = nil
         repeated = []
-        let outdated = ([contest.old].compactMap(\.self) + contest.rivals).filter { address in
+        let outdated = ([check.old].compactMap(\.self) + check.newAddresses).filter { address in
             !asked.didAnswerLast(address) && heard[address]?.isFromOtherMAC != true
                 && (heard[address]?.moment.instant ?? asked.start) <= asked.start
         }
         return (question, outdated)
     }
 
-    private func answer(of asked: Inquiry, hasRival: Bool) -> AddressQuestion.Answer {
+    private func answer(of asked: Inquiry, hasRival: Bool) -> ARPCheckResult.Answer {
         guard !asked.isProxy else { return .any }
-        guard let old = contest.old else { return hasRival ? .new : .unclear }
+        guard let old = check.old else { return hasRival ? .new : .unclear }
         if asked.didAnswerLast(old) { return hasRival ? .both : .old }
         let wasHeard = oldSign.map { $0.moment.instant > asked.start } ?? false
         return hasRival && !asked.didEverAnswer(old) && !wasHeard ? .new : .unclear

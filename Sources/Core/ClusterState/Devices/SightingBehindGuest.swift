@@ -1,19 +1,19 @@
 package import Inventory
 
 /// A sighting behind a running guest that may be out of date, so that the guest can be asked.
-package struct DoubtedSighting: Sendable {
+package struct SightingBehindGuest: Sendable {
     /// Why it is asked for without a scan.
-    package enum Cause: Hashable, Sendable {
+    package enum RecheckReason: Hashable, Sendable {
         /// The guest started, or was renumbered, at this time.
-        case start(seconds: UInt64)
+        case guestStart(seconds: UInt64)
         /// The machine with this MAC address uses the address now.
-        case rival(MACAddress)
+        case usedByOther(MACAddress)
     }
 
     /// How long a guest's services may take to set their addresses after its start.
-    package static let startSeconds: UInt64 = 600
+    package static let bootSeconds: UInt64 = 600
     /// How long after a start it is still a cause, for a host that could not ask in time.
-    private static let startMemorySeconds: UInt64 = 86_400
+    private static let recheckAfterStartSeconds: UInt64 = 86_400
 
     package let guest: Guest
     /// The NIC on whose port to ask.
@@ -21,7 +21,7 @@ package struct DoubtedSighting: Sendable {
     package let pool: ClaimPool
     package let device: Device
     /// `nil` if only a scan asks for it.
-    package fileprivate(set) var cause: Cause?
+    package fileprivate(set) var recheckReason: RecheckReason?
 
     fileprivate init?(_ listing: DeviceTable.Listing, behind guest: Guest) {
         let seen = listing.device
@@ -39,7 +39,7 @@ package struct DoubtedSighting: Sendable {
     /// The sightings behind the running guests that meet a condition, sorted by VMID and address.
     package static func all(
         in state: ReplicatedState, atSeconds now: UInt64, behind isWanted: (Guest) -> Bool
-    ) -> [DoubtedSighting] {
+    ) -> [SightingBehindGuest] {
         let tables = [state.behindGuests, state.devices]
         let vmids = tables.flatMap { table in
             table.vmids + table.macs.flatMap { state.guestsByMAC[$0]?.map(\.vmid) ?? [] }
@@ -53,7 +53,7 @@ package struct DoubtedSighting: Sendable {
 
     private static func all(
         behind entry: GuestEntry, in state: ReplicatedState, atSeconds now: UInt64
-    ) -> [DoubtedSighting] {
+    ) -> [SightingBehindGuest] {
         let guest = entry.guest
         let listings = [state.behindGuests, state.devices].flatMap { $0.listings(of: guest) }
             .filter { state.addressTable.guests(thatSent: $0.device).first?.id == guest.id }
@@ -61,18 +61,20 @@ package struct DoubtedSighting: Sendable {
         return listings.sorted { $0.device.lastSeconds > $1.device.lastSeconds }
             .filter { keys.insert($0.device.key).inserted }.sorted { $0.device.key < $1.device.key }
             .compactMap { listing in
-                guard var doubted = DoubtedSighting(listing, behind: guest) else { return nil }
+                guard var sighting = SightingBehindGuest(listing, behind: guest) else { return nil }
                 let start = entry.past.startedSeconds.flatMap {
-                    listing.device.firstSeconds <= $0.adding(startSeconds)
-                        && now < $0.adding(startMemorySeconds) ? Cause.start(seconds: $0) : nil
+                    listing.device.firstSeconds <= $0.adding(bootSeconds)
+                        && now < $0.adding(recheckAfterStartSeconds)
+                        ? RecheckReason.guestStart(seconds: $0) : nil
                 }
-                doubted.cause = doubted.rival(in: state).map(Cause.rival) ?? start
-                return doubted
+                sighting.recheckReason =
+                    sighting.otherUser(in: state).map(RecheckReason.usedByOther) ?? start
+                return sighting
             }
     }
 
     /// The MAC address of another machine that was seen at the address since, or runs with it.
-    private func rival(in state: ReplicatedState) -> MACAddress? {
+    private func otherUser(in state: ReplicatedState) -> MACAddress? {
         let address = ScopedAddress(device.address, in: pool.routingDomain)
         let later = state.addressTable.sightings(at: address).map(\.device)
             .filter { $0.lastSeconds >= device.lastSeconds }

@@ -4,33 +4,33 @@ import Zones
 
 /// An address of the operator's records in a network that hosts and devices seem to have left for
 /// another on the same wire, as after a change of router.
-package struct StrandedAddress: Sendable {
+package struct RecordsInOldNetwork: Sendable {
     package let address: ScopedAddress
     /// The A records that lead there.
     package let records: [RecordSetKey]
     /// The network that has replaced its own.
-    package let successor: CIDR
+    package let newNetwork: CIDR
 
     /// All such addresses, sorted.
-    package static func all(in state: ReplicatedState) -> [StrandedAddress] {
+    package static func all(in state: ReplicatedState) -> [RecordsInOldNetwork] {
         let hosted = Set(state.links.values.flatMap(\.networkSightings).map(\.pool))
-        var found: [ScopedAddress: StrandedAddress] = [:]
+        var found: [ScopedAddress: RecordsInOldNetwork] = [:]
         for old in state.devices.networks.keys.sorted() where !hosted.contains(where: old.overlaps)
         {
-            guard let new = successor(of: old, among: hosted, in: state) else { continue }
+            guard let new = newNetwork(of: old, among: hosted, in: state) else { continue }
             for address in state.zones.statics.addresses.all.map(\.key)
             where address.routingDomain == old.routingDomain && old.subnet.contains(address.address)
             {
                 let records = state.zones.statics.addresses[address].filter { $0.type == .a }
                 guard !records.isEmpty else { continue }
-                found[address] = Self(address: address, records: records, successor: new.subnet)
+                found[address] = Self(address: address, records: records, newNetwork: new.subnet)
             }
         }
         return found.values.sorted { $0.address < $1.address }
     }
 
     /// The network in which a device of the old one appeared after the last sighting there.
-    private static func successor(
+    private static func newNetwork(
         of old: ClaimPool, among hosted: Set<ClaimPool>, in state: ReplicatedState
     ) -> ClaimPool? {
         guard let devices = state.devices.networks[old]?.devices.values,

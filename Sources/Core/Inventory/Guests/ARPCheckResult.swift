@@ -1,6 +1,6 @@
 /// An ARP probe by which the host asked a VM which of two addresses it has. A guest can forge the
 /// answer, so it proves no right to either.
-package struct AddressQuestion: Hashable, Sendable {
+package struct ARPCheckResult: Hashable, Sendable {
     /// Which of the addresses answered. The numbers are stored.
     package enum Answer: UInt8, Hashable, Sendable, CaseIterable {
         /// The new address answered every time, and the old one never.
@@ -29,7 +29,7 @@ package struct AddressQuestion: Hashable, Sendable {
 
 /// A suspected address change: for a minute or longer, a VM's traffic has shown a new address and
 /// not the one that the VM is known by.
-package struct AddressDoubt: Hashable, Sendable {
+package struct UnconfirmedAddressChange: Hashable, Sendable {
     package let old: IPAddress
     package let new: IPAddress
     /// When the new address was heard, in seconds since 1970.

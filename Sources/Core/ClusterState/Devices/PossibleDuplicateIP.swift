@@ -2,14 +2,14 @@ package import Inventory
 
 /// An IPv4 address at which a device and another MAC address are known. One of them may have left
 /// long ago, so a host probes each by ARP. This type chooses the probes and evaluates the replies.
-package struct SuspectedDuplicate: Sendable {
+package struct PossibleDuplicateIP: Sendable {
     /// A MAC address that may have the address.
-    package struct Party: Hashable, Sendable {
+    package struct Claimant: Hashable, Sendable {
         package let mac: MACAddress
         /// The guest or claim that it belongs to; `nil` for a device or an entry.
         package var user: SoleUser?
         /// Its other addresses. Linux answers for all of a machine's addresses on each NIC.
-        var elsewhere: [IPAddress] = []
+        var otherAddresses: [IPAddress] = []
 
         /// Whether a guest agent or the kernel sees the address, so that nobody has to ask.
         var isObserved: Bool {
@@ -18,17 +18,17 @@ package struct SuspectedDuplicate: Sendable {
     }
 
     /// How many of a device's other addresses are probed to see if it is another's second NIC.
-    private static let elsewhereLimit = 4
+    private static let otherAddressLimit = 4
 
     package let address: ScopedAddress
     /// The MAC addresses that may have the address: two or more, the most entitled first.
-    package let parties: [Party]
+    package let claimants: [Claimant]
     /// The hosts that may ask, each with its link and its own address there.
     package let askers: [String: DeviceAsker]
-    /// The device table's records of those parties that are devices.
+    /// The device table's records of those claimants that are devices.
     private let listings: [DeviceTable.Listing]
 
-    /// `nil` without two parties, for a floating address, and for the address of a host.
+    /// `nil` without two claimants, for a floating address, and for the address of a host.
     package init?(at address: ScopedAddress, in state: ReplicatedState) {
         let holder = state.soleUser(of: address)
         let isRunning = { (id: GuestID) in state.guests[id]?.guest.runState == .running }
@@ -42,19 +42,20 @@ package struct SuspectedDuplicate: Sendable {
         let others =
             [state.ownEntry(at: address)?.mac].compactMap(\.self) + listings.map(\.device.mac)
         let all =
-            users.compactMap { user in user.mac.map { Party(mac: $0, user: user) } }
-            + others.map { Party(mac: $0) }
+            users.compactMap { user in user.mac.map { Claimant(mac: $0, user: user) } }
+            + others.map { Claimant(mac: $0) }
         var macs: Set<MACAddress> = []
         let distinct = all.filter { !$0.mac.isVirtualRouter && macs.insert($0.mac).inserted }
         guard distinct.count > 1, !listings.isEmpty else { return nil }
         let askers = DeviceAsker.all(for: address, in: state)
-        parties = distinct.map { party in
-            let elsewhere = state.devices.addresses(of: party.mac).filter { other in
+        claimants = distinct.map { claimant in
+            let otherAddresses = state.devices.addresses(of: claimant.mac).filter { other in
                 other != address && askers.values.allSatisfy { $0.reaches(other) }
             }
-            return Party(
-                mac: party.mac, user: party.user,
-                elsewhere: elsewhere.sorted().prefix(Self.elsewhereLimit).map(\.address))
+            return Claimant(
+                mac: claimant.mac, user: claimant.user,
+                otherAddresses: otherAddresses.sorted().prefix(Self.otherAddressLimit).map(
+                    \.address))
         }
         self.address = address
         self.askers = askers
@@ -82,39 +83,39 @@ package struct SuspectedDuplicate: Sendable {
         }
     }
 
-    /// The conflicts between the parties that were recorded, and that nobody has ended.
+    /// The conflicts between the claimants that were recorded, and that nobody has ended.
     package var conflicts: [Device.Conflict] {
         listings.compactMap(\.device.conflict).filter { conflict in
-            !conflict.isOver && parties.contains { $0.mac == conflict.holderMAC }
+            !conflict.isOver && claimants.contains { $0.mac == conflict.holderMAC }
         }
     }
 
     /// The ARP probes to send, given the replies so far. Devices come first, since a guest that is
     /// still checking its address for conflicts may drop it on any request.
-    package func questions(after answers: Set<Device.Key>) -> [Device.Key] {
+    package func requests(after answers: Set<Device.Key>) -> [Device.Key] {
         let devices = listings.map(\.device.key)
         guard devices.contains(where: answers.contains) else { return devices }
-        let present = present(answers)
-        return parties.filter { !$0.isObserved }.map { key(of: $0) }
-            + present.dropFirst().flatMap { controls(present[0], $0).joined() }
+        let present = activeClaimants(answers)
+        return claimants.filter { !$0.isObserved }.map { key(of: $0) }
+            + present.dropFirst().flatMap { sameMachineRequests(present[0], $0).joined() }
     }
 
-    /// The parties that have the address, by these answers.
-    package func present(_ answers: Set<Device.Key>) -> [Party] {
-        parties.filter { $0.isObserved || answers.contains(key(of: $0)) }
+    /// The claimants that have the address, by these answers.
+    package func activeClaimants(_ answers: Set<Device.Key>) -> [Claimant] {
+        claimants.filter { $0.isObserved || answers.contains(key(of: $0)) }
     }
 
     /// What to report after a round: the devices that answered, and conflicts that hold or end.
     package func outcome(of answers: Set<Device.Key>, atSeconds now: UInt64)
         -> [DeviceTable.Listing]
     {
-        let present = present(answers)
-        let rivals = present.dropFirst().filter { party in
-            !controls(present[0], party).contains { $0.allSatisfy(answers.contains) }
+        let present = activeClaimants(answers)
+        let conflicting = present.dropFirst().filter { claimant in
+            !sameMachineRequests(present[0], claimant).contains { $0.allSatisfy(answers.contains) }
         }
         return listings.compactMap { pool, known in
             var device = Device(known.address, mac: known.mac, isReply: true)
-            if rivals.contains(where: { $0.mac == known.mac }) {
+            if conflicting.contains(where: { $0.mac == known.mac }) {
                 device.conflict = .init(holderMAC: present[0].mac, seconds: now)
                 device.conflict?.isConfirmed = true
             } else if let conflict = known.conflict, !conflict.isOver {
@@ -125,16 +126,16 @@ package struct SuspectedDuplicate: Sendable {
         }
     }
 
-    /// Pairs of ARP probes that ask both parties for one of their other addresses. If both probes
-    /// of a pair are answered, the parties are NICs of one machine.
-    private func controls(_ first: Party, _ second: Party) -> [[Device.Key]] {
+    /// Pairs of ARP probes that ask both claimants for one of their other addresses. If both probes
+    /// of a pair are answered, the claimants are NICs of one machine.
+    private func sameMachineRequests(_ first: Claimant, _ second: Claimant) -> [[Device.Key]] {
         if case .guest = first.user { return [] }
-        return (first.elsewhere + second.elsewhere).map { other in
+        return (first.otherAddresses + second.otherAddresses).map { other in
             [first, second].map { Device.Key(address: other, mac: $0.mac) }
         }
     }
 
-    private func key(of party: Party) -> Device.Key {
-        Device.Key(address: address.address, mac: party.mac)
+    private func key(of claimant: Claimant) -> Device.Key {
+        Device.Key(address: address.address, mac: claimant.mac)
     }
 }
