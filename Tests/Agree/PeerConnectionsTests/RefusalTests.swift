@@ -329,7 +329,7 @@ import Testing
     }
 }
 
-/// What Debian's openssl prints.
+/// What Debian's openssl prints when a server refuses it.
 func openssl(_ arguments: [String], input: String) throws -> String {
     let process = Process()
     process.executableURL = URL(filePath: "/usr/bin/openssl")
@@ -344,5 +344,6 @@ func openssl(_ arguments: [String], input: String) throws -> String {
     let text = try output.fileHandleForReading.readToEnd() ?? Data()
     try stdin.fileHandleForWriting.close()
     process.waitUntilExit()
+    #expect(process.terminationStatus == 1)
     return String(decoding: text, as: UTF8.self)
 }

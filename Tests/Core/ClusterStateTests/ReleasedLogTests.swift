@@ -49,8 +49,10 @@ import Zones
         gzip.arguments = ["--decompress", "--stdout", file.path]
         gzip.standardOutput = output
         try gzip.run()
-        defer { gzip.waitUntilExit() }
-        return try #require(try output.fileHandleForReading.readToEnd())
+        let unpacked = try output.fileHandleForReading.readToEnd()
+        gzip.waitUntilExit()
+        try #require(gzip.terminationStatus == 0)
+        return try #require(unpacked)
     }
 }
 

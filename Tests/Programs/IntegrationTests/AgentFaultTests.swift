@@ -185,8 +185,9 @@ import Testing
         #expect(agent.log.components(separatedBy: "is held by guest 200").count == 2)
         #expect(try agent.addresses("ct2.example.com") == ["10.0.5.20"])
         // A lower number does not win against a name that is held.
-        let output = try agent.run("output")
-        #expect(output.contains("150 10.0.5.99: ct2.example.com. is held by guest 200"))
+        let shown = try agent.outcome(["output"])
+        #expect(shown.status == 0, "\(shown)")
+        #expect(shown.output.contains("150 10.0.5.99: ct2.example.com. is held by guest 200"))
     }
 
     @Test func outputBesideAnAgentSaysWhatItLeavesOut() async throws {

@@ -94,7 +94,7 @@ extension PublishingTests {
             let start = try line(text, "pipam_start_time_seconds")
             #expect(abs(start - Date().timeIntervalSince1970) < 120)
             try await lab.powerDNS.fault(#""kind": "drop_before", "method": "GET""#)
-            _ = try lab.agent.outcome(["health"])
+            #expect(try lab.agent.outcome(["health"]).status == 2)
             let after = try await HTTPClient().send(HTTPRequest(.get, url)).body
             #expect(
                 try line(

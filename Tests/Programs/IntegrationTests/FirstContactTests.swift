@@ -199,11 +199,15 @@ extension PublishingTests {
             let after = try await lab.powerDNS.sets()
             for (name, set) in before { #expect(after[name] == set) }
             // Neither agent misses or removes the records of the other one.
-            for agent in [lab.agent, other] { _ = try agent.outcome(["reconcile"]) }
+            #expect(try lab.agent.outcome(["reconcile"]).status == 0)
+            let conflicting = try other.outcome(["reconcile"])
+            #expect(conflicting.status == 2, "\(conflicting)")
+            #expect(conflicting.output.hasPrefix("0 entries written or removed"))
             #expect(try await lab.powerDNS.sets() == after)
             #expect(try lab.state() == "in_step")
             // The name in conflict got no PTR record.
-            #expect(try other.outcome(["clean"]).output.contains("2 entries removed"))
+            let cleaned = try other.outcome(["clean"])
+            #expect(cleaned.status == 0 && cleaned.output.contains("2 entries removed"))
             #expect(try await lab.powerDNS.sets() == before)
         }
     }

@@ -51,7 +51,8 @@ final class PublishingLab {
     /// Starts the agent and waits until the provider is in step.
     func start() async throws {
         try await agent.start()
-        _ = try agent.control("collect")
+        let collected = try agent.control("collect")
+        try #require(collected.status == 0, "\(collected)")
         try await inStep()
     }
 
@@ -81,14 +82,15 @@ final class PublishingLab {
     /// The records of one of our zones in a zone file, and those that PowerDNS transfers, both
     /// without SOA and NS. The hosts' own records, which are only in our zones, are left out.
     func zoneAtBoth(_ zone: String) throws -> (ours: [String], theirs: [String]) {
-        let file = try agent.control("zone", "show", zone, "--zonefile").output
+        let file = try agent.control("zone", "show", zone, "--zonefile")
+        try #require(file.status == 0, "\(file)")
         let transfer = try Command.run(
             "dig",
             [
                 "@127.0.0.1", "-p", "\(powerDNS.dnsPort)", "+noall", "+answer", "+onesoa",
                 zone, "AXFR",
             ])
-        return (Self.records(file), Self.records(transfer))
+        return (Self.records(file.output), Self.records(transfer))
     }
 
     private static func records(_ text: String) -> [String] {

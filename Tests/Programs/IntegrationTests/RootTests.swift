@@ -27,7 +27,8 @@ import Testing
         #expect(try files.contentsOfDirectory(atPath: closed).isEmpty)
 
         try files.removeItem(atPath: "\(state)/lock")
-        _ = try agent.outcome([verb])
+        let outcome = try agent.outcome([verb])
+        #expect(outcome.status == (verb == "health" ? 2 : 0), "\(outcome)")
         #expect(files.fileExists(atPath: "\(state)/log"))
         #expect(try Command.run("find", [state, "!", "-uid", "\(Self.user)"]) == "")
     }

@@ -128,9 +128,6 @@ final class RunningAgent {
     /// The id of the agent's process; `nil` if it does not run.
     var processID: Int32? { process?.processIdentifier }
 
-    /// The output of another verb with the same configuration.
-    func run(_ verb: String...) throws -> String { try outcome(verb).output }
-
     /// The outcome of another verb with the same configuration.
     func outcome(_ verb: [String]) throws -> Command.Outcome {
         try Command.outcome(
@@ -169,7 +166,8 @@ final class RunningAgent {
     func dig(_ words: String...) throws -> String {
         try Command.run(
             "dig",
-            ["@127.0.0.1", "-p", "\(port)", "+noall", "+answer", "+time=1", "+tries=1"] + words)
+            ["@127.0.0.1", "-p", "\(port)", "+noall", "+answer", "+time=1", "+tries=1"] + words,
+            statuses: Command.digReplyOrNone)
     }
 
     /// The addresses of a name.

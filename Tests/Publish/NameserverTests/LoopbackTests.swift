@@ -117,7 +117,7 @@ import Zones
         try await withServer(Self.bigStore(), address: address) { endpoint, server in
             for question in Self.cases {
                 for client in Client.allCases {
-                    let output = try run(
+                    let output = try Command.run(
                         client.rawValue, client.arguments(endpoint, question))
                     let report = Self.report(output)
                     #expect(
@@ -134,7 +134,7 @@ import Zones
             Self.bigStore(), change: { $0.workersPerEndpoint = 3 }
         ) { endpoint, server in
             for _ in 0..<8 {
-                let output = try run("dig", Client.dig.arguments(endpoint, Self.cases[0]))
+                let output = try Command.run("dig", Client.dig.arguments(endpoint, Self.cases[0]))
                 #expect(Self.report(output).code == "NOERROR")
             }
             #expect(server.statistics.codes[.noError] == 8)

@@ -40,7 +40,9 @@ import Zones
     ) async throws {
         try await withServer(Self.store(), change: Self.change(algorithm)) { endpoint, server in
             let words = ["@127.0.0.1", "-p", "\(endpoint.port)", "-y", Self.text(algorithm)]
-            let output = try run(program, words + ["example.com", "AXFR"])
+            let transfer = try Command.outcome(program, words + ["example.com", "AXFR"])
+            let output = transfer.output + transfer.errors
+            #expect(transfer.status == 0)
             #expect(!output.lowercased().contains("tsig error"), "\(output.suffix(500))")
             #expect(!output.contains("WARNING") && !output.contains("failed"))
             let hosts = output.split(separator: "\n").count {
@@ -49,11 +51,13 @@ import Zones
             #expect(hosts == 3_000)
             #expect(server.transferStatistics.events[.wholeZone] == 1)
             // A question is answered with a signature too.
-            let answer = try run(program, words + ["host7.example.com", "A", "+norec"])
-            #expect(answer.contains("192.0.2.7") && !answer.contains("WARNING"))
+            let answer = try Command.outcome(program, words + ["host7.example.com", "A", "+norec"])
+            #expect(answer.status == 0 && answer.output.contains("192.0.2.7"))
+            #expect(!"\(answer)".contains("WARNING"))
             // Without the key nothing is sent.
-            let bare = try run(program, Array(words.prefix(3)) + ["example.com", "AXFR"])
-            #expect(!bare.contains("192.0.2.7"))
+            let bare = try Command.outcome(
+                program, Array(words.prefix(3)) + ["example.com", "AXFR"])
+            #expect(!bare.output.contains("192.0.2.7") && "\(bare)".contains("failed"), "\(bare)")
         }
     }
 
@@ -65,7 +69,7 @@ import Zones
                 (Self.text(.sha512), "BADKEY"),
                 ("hmac-sha256:other.example:\(TransferTests.secret)", "BADKEY"),
             ] {
-                let output = try run(program, words + [key])
+                let output = try Command.outcome(program, words + [key]).description
                 #expect(output.contains(error), "\(output)")
                 #expect(!output.contains("192.0.2.7"))
             }
@@ -117,7 +121,7 @@ import Zones
             #expect(isVerified)
             // Over TCP the answer is complete.
             let words = ["@127.0.0.1", "-p", "\(endpoint.port)", "+tcp", "+short"]
-            let output = try run(
+            let output = try Command.run(
                 "dig", words + ["-y", Self.text(.sha256), "many.example.com", "A"])
             #expect(output.split(separator: "\n").count == 28, "\(output)")
         }

@@ -151,18 +151,12 @@ struct Rig {
 
     /// Records as AXFR brings them, "name ttl type data", without SOA and NS, sorted.
     func transfer(_ zone: String = "example.net.") async throws -> [String] {
-        let process = Process()
-        process.executableURL = URL(fileURLWithPath: "/usr/bin/dig")
-        process.arguments = [
-            "@127.0.0.1", "-p", "\(server.dnsPort)", "+noall", "+answer", "+time=5", "+tries=1",
-            zone, "AXFR",
-        ]
-        let output = Pipe()
-        process.standardOutput = output
-        try process.runOrSkip()
-        let text = String(
-            decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
-        process.waitUntilExit()
+        let text = try Command.run(
+            "dig",
+            [
+                "@127.0.0.1", "-p", "\(server.dnsPort)", "+noall", "+answer", "+time=5", "+tries=1",
+                zone, "AXFR",
+            ])
         return text.split(separator: "\n").compactMap { line in
             let words = line.split(whereSeparator: \.isWhitespace)
             guard words.count > 4, words[3] != "SOA", words[3] != "NS" else { return nil }

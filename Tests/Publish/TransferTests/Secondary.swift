@@ -114,7 +114,8 @@ enum Zone {
         try Command.run(
             "dig",
             words + (source.map { ["-b", $0] } ?? [])
-                + ["@\(address)", "-p", "\(port)", Exchange.zone, "AXFR"])
+                + ["@\(address)", "-p", "\(port)", Exchange.zone, "AXFR"],
+            statuses: Command.digReplyOrNone)
     }
 
     static func serial(
@@ -125,7 +126,7 @@ enum Zone {
             [
                 "@\(address)", "-p", "\(port)", "+short", "+time=2", "+tries=1", "+norec",
                 zone, "SOA",
-            ])
+            ], statuses: Command.digReplyOrNone)
         let parts = output.split { $0 == " " || $0 == "\n" }
         return parts.count >= 7 ? UInt32(parts[2]) : nil
     }

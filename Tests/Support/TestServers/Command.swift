@@ -25,11 +25,19 @@ package enum Command {
         package var description: String { "status \(status): \(output)\(errors)" }
     }
 
-    /// Runs a program; returns its standard output.
+    /// The exit statuses of `dig` for a caller that may get no reply, as while a server starts.
+    package static let digReplyOrNone: Set<Int32> = [0, 9]
+
+    /// Runs a program; returns its standard output. Throws unless it exits with one of `statuses`.
     package static func run(
-        _ program: String, _ arguments: [String], environment: [String: String]? = nil
+        _ program: String, _ arguments: [String], environment: [String: String]? = nil,
+        statuses: Set<Int32> = [0]
     ) throws -> String {
-        try outcome(program, arguments, environment: environment).output
+        let outcome = try outcome(program, arguments, environment: environment)
+        guard statuses.contains(outcome.status) else {
+            throw TestServer.Failure(description: "\(program) ended with \(outcome)")
+        }
+        return outcome.output
     }
 
     /// Like `outcome`, for a program that runs for long: waits on a thread of its own, since all

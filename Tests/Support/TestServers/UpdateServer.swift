@@ -159,7 +159,8 @@ package final class UpdateServer: Sendable {
 
     private func dig(_ words: [String]) throws -> String {
         try Command.run(
-            "dig", ["@127.0.0.1", "-p", "\(port)", "+norec", "+time=2", "+tries=1"] + words)
+            "dig", ["@127.0.0.1", "-p", "\(port)", "+norec", "+time=2", "+tries=1"] + words,
+            statuses: Command.digReplyOrNone)
     }
 
     /// A zone's serial; `nil` if the server does not answer for it.
