@@ -1,6 +1,7 @@
 import DNSWire
 import DnstapMessages
 import Foundation
+import NameserverOptions
 import SwiftProtobuf
 import Testing
 

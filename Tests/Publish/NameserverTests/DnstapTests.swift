@@ -1,6 +1,7 @@
 import Foundation
 import Inventory
 import Nameserver
+import NameserverOptions
 import Records
 import Synchronization
 import TestServers

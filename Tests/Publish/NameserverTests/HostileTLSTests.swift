@@ -1,6 +1,7 @@
 import Foundation
 import JSON
 import Nameserver
+import NameserverOptions
 import TestServers
 import Testing
 

@@ -1,6 +1,7 @@
 import DNSWire
 import Inventory
 import Nameserver
+import NameserverOptions
 import Records
 import Testing
 

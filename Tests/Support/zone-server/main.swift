@@ -2,6 +2,7 @@ import CSystemCalls
 import Glibc
 import Inventory
 import Nameserver
+import NameserverOptions
 import RecordFiles
 import Zones
 
