@@ -107,19 +107,23 @@ let edges: [Target] = [
     module(
         "Publish/Signing", "Inventory", "Records", "Zones", "OpenSSL", "Threads", "CSystemCalls"),
     // pipamctl links the next three. To start quickly, they use no server or TLS library.
-    module("Serve/Control", "GuardedFiles", "TerminalText", "Threads", "CSystemCalls", "Inventory"),
+    module(
+        "Serve/Control", "GuardedFiles", "TerminalText", "Threads", "CSystemCalls", "Inventory",
+        "URLEncoding"),
     module("Serve/ControlText", "Problems", "Control", "TerminalText"),
     module(
         "Serve/ResolverSetup", "Problems", "Control", "Inventory", "TerminalText", "Threads",
         "Sockets", "CSystemCalls"),
     module(
         "Serve/ControlServing", "Control", "Inventory", "HTTPServer", "InternationalNames",
-        "TerminalText", "COpenAPI", "CSystemCalls", "JSON", log, lifecycle,
+        "TerminalText", "COpenAPI", "CSystemCalls", "JSON", "URLEncoding", log, lifecycle,
         exclude: ["openapi.yaml"]),
-    module("Serve/SmartProxy", "Inventory", "HTTPServer", "TerminalText", log, lifecycle),
+    module(
+        "Serve/SmartProxy", "Inventory", "HTTPServer", "TerminalText", "URLEncoding", log, lifecycle
+    ),
     module(
         "Serve/WebServing", "Control", "HTTPClient", "HTTPServer", "OpenSSL", "GuardedFiles",
-        "Inventory", "Threads", "JSON", log, lifecycle, exclude: ["page"]),
+        "Inventory", "Threads", "JSON", "URLEncoding", log, lifecycle, exclude: ["page"]),
     module(
         "Publish/ProviderDescriptors", "DNSWire", "ForeignZones", "HTTPClient", "Inventory",
         "Planning", "Records", "SettingsSchema"),
@@ -132,7 +136,8 @@ let edges: [Target] = [
     module("Publish/ProviderHTTP", "Planning", "HTTPClient", "JSON"),
     module(
         "Publish/PowerDNS", "Problems", "ForeignZones", "ProviderHTTP", "Inventory", "Planning",
-        "Records", "HTTPClient", "Threads", "ProviderDescriptors", "SettingsSchema", "JSON"),
+        "Records", "HTTPClient", "Threads", "ProviderDescriptors", "SettingsSchema", "JSON",
+        "URLEncoding"),
     module(
         "Publish/DynamicUpdate", "ForeignZones", "Inventory", "Planning", "Records", "DNSWire",
         "Threads", "ProviderDescriptors", "SettingsSchema", nioCore, nioPosix),
@@ -143,7 +148,7 @@ let edges: [Target] = [
     module("Publish/ForeignInventory", "Inventory", "Planning"),
     module(
         "Publish/NetBox", "Problems", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
-        "HTTPClient", "ProviderDescriptors", "SettingsSchema", "JSON"),
+        "HTTPClient", "ProviderDescriptors", "SettingsSchema", "JSON", "URLEncoding"),
     module(
         "Publish/PHPIPAM", "Problems", "ForeignInventory", "ProviderHTTP", "Inventory", "Planning",
         "Records", "HTTPClient", "ProviderDescriptors", "SettingsSchema", "JSON"),
@@ -166,6 +171,7 @@ let platform: [Target] = [
     module("Platform/Threads", "CSystemCalls", settings: strict),
     module("Platform/OpenSSL", "GuardedFiles", "COpenSSL", nioCore, settings: strict),
     module("Platform/Sockets"),
+    module("Platform/URLEncoding"),
     module("Platform/GuardedFiles", "CSystemCalls"),
     module("Platform/InternationalNames", "CIDN2"),
     module("Platform/Workbooks", "CMinizip", "XMLReading"),
@@ -177,7 +183,8 @@ let platform: [Target] = [
     module("Platform/Mail", "Threads", "CCurl"),
     module("Platform/JSON", "CJansson"),
     module(
-        "Platform/HTTPServer", "OpenSSL", "Threads", "CSystemCalls", hummingbirdCore, httpTypes,
+        "Platform/HTTPServer", "OpenSSL", "Threads", "CSystemCalls", "URLEncoding", hummingbirdCore,
+        httpTypes,
         nioCore, nioPosix, log),
 ]
 
@@ -404,7 +411,7 @@ let tests: [Target] = [
     suite(
         "Publish/NameserverTests", "Inventory", "Records", "Zones", "Nameserver", "HTTPClient",
         "OpenSSL", "DNSWire", "DnstapMessages", "TestServers", "TestSupport", "zone-server",
-        "ZoneFiles", "JSON", protobuf),
+        "ZoneFiles", "JSON", "NameserverOptions", protobuf),
     // Transfers our zones to real secondary name servers.
     suite(
         "Publish/TransferTests", "Inventory", "Records", "Zones", "Nameserver", "OpenSSL",
@@ -419,7 +426,7 @@ let tests: [Target] = [
         name: "zone-server",
         dependencies: [
             "Inventory", "Records", "Zones", "Nameserver", "Signing", "DNSWire", "CSystemCalls",
-            "RecordFiles", "TestSupport",
+            "RecordFiles", "TestSupport", "NameserverOptions",
         ],
         path: "Tests/Support/zone-server", swiftSettings: strict),
     // Starts the servers that tests run against: Debian's, and the scripts of Tests/Servers.
@@ -438,7 +445,7 @@ let tests: [Target] = [
         "TestServers", "TestSupport", exclude: ["Dumps"]),
     suite(
         "Publish/PowerDNSTests", "ForeignZones", "Inventory", "Planning", "Records", "PowerDNS",
-        "HTTPClient", "TestServers", "TestSupport", "JSON"),
+        "HTTPClient", "TestServers", "TestSupport", "JSON", "URLEncoding"),
     suite(
         "Publish/NetBoxTests", "NetBox", "ForeignInventory", "Inventory", "Planning", "HTTPClient",
         "TestServers", "JSON"),

@@ -2,6 +2,7 @@ import Counting
 import DNSWire
 import Glibc
 import Nameserver
+import NameserverOptions
 import RecordFiles
 
 // What Benchmarks/dns/run measures without sockets:

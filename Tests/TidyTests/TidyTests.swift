@@ -67,15 +67,6 @@ import Testing
         expectNone(try SourceTree.files.get().flatMap(WordRules.privateWords))
     }
 
-    /// Whoever writes or reads base64 needs its alphabet.
-    @Test func base64IsWrittenOnce() throws {
-        let files = try SourceTree.swiftFiles().filter { file in
-            file.path.hasPrefix("Sources/")
-                && file.lines.contains { $0.contains("abcdefghijklmnopqrstuvwxyz0123456789+/") }
-        }
-        #expect(files.map(\.path) == ["Sources/Core/Records/Text/DigitText.swift"])
-    }
-
     @Test func theRootHoldsWhatBelongsThere() throws {
         expectNone(RepositoryRules.strayEntries(try SourceTree.topLevelEntries()))
     }

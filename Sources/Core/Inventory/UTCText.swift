@@ -1,4 +1,4 @@
-/// Formats times in UTC for display, without the C library, which Core does not use.
+/// Formats times in UTC for display. Root's observer links this target, so it uses no library.
 package enum UTCText {
     /// Seconds since 1970 as day and minute, such as `2026-05-01 12:00 UTC`.
     package static func minute(_ seconds: some BinaryInteger) -> String {
@@ -18,7 +18,7 @@ package enum UTCText {
     }
 
     /// The length of a month, 1...12.
-    package static func days(in month: Int, of year: Int) -> Int {
+    private static func days(in month: Int, of year: Int) -> Int {
         guard month == 2 else { return [4, 6, 9, 11].contains(month) ? 30 : 31 }
         return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) ? 29 : 28
     }

@@ -1,3 +1,5 @@
+import URLEncoding
+
 /// The path of a route, with names in braces for its variable parts: `/v1/guests/{vmid}`.
 package struct PathTemplate: Hashable, Sendable {
     private let segments: [Substring]

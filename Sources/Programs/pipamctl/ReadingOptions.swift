@@ -1,5 +1,6 @@
 import ArgumentParser
 import Control
+import Inventory
 
 /// Options of the commands that show replicated state.
 struct ReadingOptions: ParsableArguments {
@@ -30,11 +31,9 @@ struct ReadingOptions: ParsableArguments {
     }
 }
 
-/// A span of time: "90", "90s", "15m", "2h", "1d".
+/// A span of time: "90", "90s", "15m", "1h30m", "1d".
 struct TimeSpan: ExpressibleByArgument, CustomStringConvertible {
-    private static let units: [Substring: UInt64] = [
-        "": 1, "s": 1, "m": 60, "h": 3600, "d": 86_400,
-    ]
+    private static let units: [String: UInt64] = ["s": 1, "m": 60, "h": 3600, "d": 86_400]
 
     let seconds: UInt64
 
@@ -43,13 +42,8 @@ struct TimeSpan: ExpressibleByArgument, CustomStringConvertible {
     }
 
     init?(argument: String) {
-        let digits = argument.prefix { "0"..."9" ~= $0 }
-        guard let number = UInt64(digits), let unit = Self.units[argument[digits.endIndex...]]
-        else {
-            return nil
-        }
-        let (seconds, isTooLong) = number.multipliedReportingOverflow(by: unit)
-        guard !isTooLong else { return nil }
+        let text = argument.utf8.allSatisfy(\.isDigit) ? argument + "s" : argument
+        guard let seconds = WrittenDuration.sum(text, units: Self.units) else { return nil }
         self.seconds = seconds
     }
 

@@ -3,6 +3,7 @@ import HTTPClient
 package import Inventory
 package import Planning
 package import Records
+import URLEncoding
 
 extension PowerDNSProvider {
     /// How many names are read one by one; for more, the whole zone is read. One name takes
@@ -156,7 +157,7 @@ extension PowerDNSProvider {
         _ cuts: inout Cuts
     ) async throws(ProviderError) {
         let paths = names.map {
-            "\(path)?include_disabled=true&rrset_name=\("\($0)".percentEncoded(keeping: "="))"
+            "\(path)?include_disabled=true&rrset_name=\(URLText.encoded("\($0)", keeping: "="))"
         }
         let answers = try await client.getAll(paths, deadline: settings.readTimeout)
         for (name, (path, answer)) in zip(names, zip(paths, answers)) {

@@ -4,6 +4,7 @@ import Inventory
 import JSON
 package import Planning
 import Threads
+import URLEncoding
 
 /// Creating zones, and what PowerDNS does not do by itself after a change.
 extension PowerDNSProvider {
@@ -107,7 +108,7 @@ extension PowerDNSProvider {
         let details = try await details(of: zone, at: path)
         if details.serialsAreSeconds { await waitForNextSecond(state, by: end) }
         guard !details.movesSerial else { return nil }
-        let name = zone.percentEncoded(keeping: "=")
+        let name = URLText.encoded(zone, keeping: "=")
         let document = try await client.get(
             "\(path)?rrset_name=\(name)&rrset_type=SOA",
             deadline: max(.milliseconds(1), min(end - .now, settings.readTimeout)))

@@ -3,6 +3,7 @@ import HTTPClient
 import Inventory
 import Planning
 import Records
+import URLEncoding
 
 /// What the provider remembers of a zone between its calls.
 struct ZoneState {
@@ -56,7 +57,7 @@ struct ZoneState {
     }
 
     /// The zone's path below the server's; `nil` until the zone is created.
-    var path: String? { zone.map { "/zones/\($0.id.percentEncoded(keeping: "="))" } }
+    var path: String? { zone.map { "/zones/\(URLText.encoded($0.id, keeping: "="))" } }
 
     /// Takes over what still holds from the zone's state before a survey.
     mutating func inherit(_ earlier: ZoneState, now: ContinuousClock.Instant) {

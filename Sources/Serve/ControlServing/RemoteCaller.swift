@@ -1,6 +1,7 @@
 package import Control
 import HTTPServer
 import Synchronization
+import URLEncoding
 
 /// The user of a request that `pipam web` proxied to the agent. It is task-local, so all code that
 /// serves the request can check permissions.

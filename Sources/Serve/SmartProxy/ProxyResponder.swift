@@ -1,6 +1,7 @@
 import HTTPServer
 import Logging
 import TerminalText
+import URLEncoding
 
 /// Answers single requests of Foreman.
 struct ProxyResponder: Sendable {

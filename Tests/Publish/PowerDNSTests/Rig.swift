@@ -7,6 +7,7 @@ import Records
 import TestServers
 import TestSupport
 import Testing
+import URLEncoding
 
 @testable import PowerDNS
 
@@ -126,7 +127,7 @@ struct Rig {
 
     /// `rrsets` of a zone as the API shows them, as text that compares octet by octet.
     func sets(_ zone: String = "example.net.") async throws -> [String: String] {
-        let response = try await server.call(.get, "/zones/\(zone.percentEncoded(keeping: "="))")
+        let response = try await server.call(.get, "/zones/\(URLText.encoded(zone, keeping: "="))")
         let document = try JSONValue(parsing: response.body)
         var sets: [String: String] = [:]
         for set in document["rrsets"]?.elements ?? [] {

@@ -44,11 +44,11 @@ extension DocumentNode {
         case .integer:
             return text.utf8.allSatisfy(\.isDigit) ? Int64(text).map(Value.integer) ?? value : value
         case .seconds:
-            return Self.milliseconds(text, unit: 1_000).flatMap { time in
+            return Self.milliseconds(text, unit: "s").flatMap { time in
                 time % 1_000 == 0 ? .integer(time / 1_000) : nil
             } ?? value
         case .milliseconds:
-            return Self.milliseconds(text, unit: 1).map(Value.integer) ?? value
+            return Self.milliseconds(text, unit: "ms").map(Value.integer) ?? value
         case .texts, .networks:
             guard kind == .networks || text.contains(",") else { return .string(text) }
             return .list(
@@ -64,7 +64,7 @@ extension DocumentNode {
     }
 
     /// The units of times in milliseconds, by the words that systemd has for them.
-    private static let units: [Substring: Int64] = [
+    private static let units: [String: UInt64] = [
         "ms": 1, "msec": 1,
         "s": 1_000, "sec": 1_000, "second": 1_000, "seconds": 1_000,
         "m": 60_000, "min": 60_000, "minute": 60_000, "minutes": 60_000,
@@ -72,27 +72,10 @@ extension DocumentNode {
         "d": 86_400_000, "day": 86_400_000, "days": 86_400_000,
     ]
 
-    /// Reads "90", "90s", "1m30s", "1 min 30 s" or "500ms". `unit`: that of a number alone, in
-    /// milliseconds.
-    private static func milliseconds(_ text: String, unit: Int64) -> Int64? {
-        if let number = Int64(text), text.utf8.allSatisfy(\.isDigit) {
-            let (time, isTooLong) = number.multipliedReportingOverflow(by: unit)
-            return isTooLong ? nil : time
-        }
-        var sum: Int64 = 0
-        var rest = text.asciiLowercased[...]
-        while !rest.isEmpty {
-            let digits = rest.prefix { $0.isASCII && $0.isNumber }
-            let behind = rest[digits.endIndex...].drop { $0 == " " }
-            let word = behind.prefix { $0.isLetter }
-            // Nine digits of the longest unit do not overflow.
-            guard digits.count < 10, let number = Int64(digits), let unit = units[word] else {
-                return nil
-            }
-            sum += number * unit
-            rest = behind[word.endIndex...].drop { $0 == " " }
-        }
-        return text.isEmpty ? nil : sum
+    /// Reads "90", "90s", "1m30s", "1 min 30 s" or "500ms". `unit`: that of a number alone.
+    private static func milliseconds(_ text: String, unit: String) -> Int64? {
+        let text = text.utf8.allSatisfy(\.isDigit) ? text + unit : text.asciiLowercased
+        return WrittenDuration.sum(text, units: units).flatMap(Int64.init(exactly:))
     }
 
     /// Converts a netmask, as in "10.0.0.0/255.0.0.0", to a prefix length; other text is unchanged.

@@ -108,28 +108,13 @@ package enum WrittenNumber {
     /// seconds; `nil` for anything else, and for more than the limit.
     package static func seconds(_ text: some StringProtocol, limit: UInt32) -> UInt32? {
         if let plain: UInt32 = decimal(text) { return plain <= limit ? plain : nil }
-        var sum: UInt64 = 0
-        var rest = text.utf8[...]
-        guard text.utf8.first?.isDigit == true, rest.count <= 32 else { return nil }
-        while !rest.isEmpty {
-            let digits = rest.prefix(while: \.isDigit)
-            rest = rest[digits.endIndex...]
-            guard let number = UInt32(String(decoding: digits, as: UTF8.self)),
-                let unit = rest.popFirst().flatMap(unitSeconds)
-            else { return nil }
-            sum += UInt64(number) * unit
-        }
-        return sum <= limit ? UInt32(sum) : nil
+        guard text.utf8.first?.isDigit == true, text.utf8.count <= 32, !text.contains(" "),
+            let sum = WrittenDuration.sum(String(text).asciiLowercased, units: units), sum <= limit
+        else { return nil }
+        return UInt32(sum)
     }
 
-    private static func unitSeconds(_ letter: UInt8) -> UInt64? {
-        switch letter.asciiLowercased {
-        case UInt8(ascii: "s"): 1
-        case UInt8(ascii: "m"): 60
-        case UInt8(ascii: "h"): 3_600
-        case UInt8(ascii: "d"): 86_400
-        case UInt8(ascii: "w"): 604_800
-        default: nil
-        }
-    }
+    private static let units: [String: UInt64] = [
+        "s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 604_800,
+    ]
 }

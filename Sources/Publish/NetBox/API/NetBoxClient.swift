@@ -4,6 +4,7 @@ import JSON
 import Planning
 import ProviderHTTP
 import Synchronization
+import URLEncoding
 
 /// Sends requests to one NetBox, and turns refusals into `ProviderError`s.
 final class NetBoxClient: Sendable {
@@ -137,7 +138,7 @@ final class NetBoxClient: Sendable {
     static func portions(of filters: [(name: String, value: String)]) -> [String] {
         var portions: [String] = []
         for filter in filters {
-            let part = "&\(filter.name)=\(filter.value.percentEncoded(keeping: "/"))"
+            let part = "&\(filter.name)=\(URLText.encoded(filter.value, keeping: "/"))"
             if let last = portions.last, last.utf8.count + part.utf8.count <= maximumFilterOctets {
                 portions[portions.count - 1] += part
             } else {

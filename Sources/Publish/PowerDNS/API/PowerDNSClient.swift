@@ -3,6 +3,7 @@ import Inventory
 import JSON
 import Planning
 import ProviderHTTP
+import URLEncoding
 
 /// Sends requests to the API of one server, and turns refusals into `ProviderError`s.
 struct PowerDNSClient: Sendable {
@@ -26,7 +27,7 @@ struct PowerDNSClient: Sendable {
         connection = try ProviderConnection(
             to: Self.server, at: settings.baseURL, trust: settings.trust,
             connections: Self.maximumConnections)
-        base = "\(connection.base)/api/v1/servers/\(settings.server.percentEncoded(keeping: "="))"
+        base = "\(connection.base)/api/v1/servers/\(URLText.encoded(settings.server, keeping: "="))"
         apiKey = settings.apiKey
     }
 

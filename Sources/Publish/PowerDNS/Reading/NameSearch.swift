@@ -2,6 +2,7 @@ import ForeignZones
 import HTTPClient
 import Inventory
 import JSON
+import URLEncoding
 
 /// Looks up a name with the server's search. It does not show the accounts of comments, so the
 /// owner of a set is known only if it has no comment, or just the mark that we would write.
@@ -28,7 +29,7 @@ struct NameSearch {
 
     /// The path of the request, below that of the server.
     var path: String {
-        let text = name.undotted.percentEncoded(keeping: "=")
+        let text = URLText.encoded(name.undotted, keeping: "=")
         return "/search-data?object_type=all&max=\(Self.maximumResults)&q=\(text)"
     }
 

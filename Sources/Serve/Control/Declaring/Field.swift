@@ -1,3 +1,5 @@
+import URLEncoding
+
 /// One field of a request: its name on the wire, the rule for its values, and the property that
 /// holds it.
 package struct Field<Request: Sendable>: Sendable {
@@ -67,7 +69,7 @@ package enum FieldValue: Hashable, Sendable, Encodable {
 
     var urlText: String {
         switch self {
-        case .text(let text): PercentCoding.encoded(text)
+        case .text(let text): URLText.encoded(text)
         case .number(let number): "\(number)"
         case .flag(let flag): "\(flag)"
         case .texts, .object: preconditionFailure("only a body can have lists and objects")

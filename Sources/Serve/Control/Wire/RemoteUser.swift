@@ -1,3 +1,5 @@
+import URLEncoding
+
 /// A user who calls through `pipam web`, which checks the login and identifies the user to the
 /// agent in HTTP headers. These contain neither ticket nor token.
 package struct RemoteUser: Hashable, Sendable {
@@ -36,7 +38,7 @@ package struct RemoteUser: Hashable, Sendable {
     /// The HTTP header fields that identify this user to the agent.
     package var fields: [(name: String, value: String)] {
         [
-            (Self.headers.name, PercentCoding.encoded(name)), (Self.headers.right, right.rawValue),
+            (Self.headers.name, URLText.encoded(name)), (Self.headers.right, right.rawValue),
             (Self.headers.token, "\(hasToken)"),
         ] + (granted.isEmpty ? [] : [(Self.headers.granted, granted.joined(separator: " "))])
     }

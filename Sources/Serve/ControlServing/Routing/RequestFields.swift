@@ -2,6 +2,7 @@ import Control
 import HTTPServer
 import JSON
 import TerminalText
+import URLEncoding
 
 /// The unchecked fields of a request's path, query and body.
 struct RequestFields: Sendable {

@@ -1,5 +1,5 @@
-import Glibc
 import Inventory
+import TerminalText
 
 // Writes DHCP records as Foreman reads them.
 
@@ -62,12 +62,6 @@ extension HostLease {
 
     /// "2026-11-29 00:00:00 UTC"
     private static func date(_ seconds: UInt64) -> String {
-        var time = time_t(clamping: seconds)
-        var parts = tm()
-        guard gmtime_r(&time, &parts) != nil else { return "\(seconds)" }
-        var text = [CChar](repeating: 0, count: 32)
-        let count = strftime(&text, text.count, "%Y-%m-%d %H:%M:%S UTC", &parts)
-        return String(
-            decoding: text.prefix(count).map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
+        Wording.time(seconds).dropLast().split(separator: "T").joined(separator: " ") + " UTC"
     }
 }

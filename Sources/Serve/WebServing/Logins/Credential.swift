@@ -1,5 +1,6 @@
 import HTTPServer
 import OpenSSL
+import URLEncoding
 
 /// A ticket or an API token of Proxmox. It lives as long as its request, and goes to Proxmox alone.
 struct Credential: Sendable, CustomStringConvertible {

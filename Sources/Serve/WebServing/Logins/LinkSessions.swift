@@ -1,6 +1,7 @@
 import Control
 import HTTPServer
 import OpenSSL
+import URLEncoding
 
 /// Issues and verifies the session cookies of one-time login links. A signed cookie holds the user
 /// and expiry, so the server keeps no state and its restart logs nobody out.
@@ -12,7 +13,7 @@ struct LinkSessions: Sendable {
 
     /// The value of the cookie: `END:USER:SIGNATURE`.
     func cookie(for user: String, nowSeconds: UInt64) -> String {
-        let text = "\(nowSeconds + Self.lifeSeconds):\(PercentCoding.encoded(user))"
+        let text = "\(nowSeconds + Self.lifeSeconds):\(URLText.encoded(user))"
         return "\(text):\(signature(of: text[...]))"
     }
 

@@ -2,6 +2,7 @@ import Control
 import HTTPClient
 import JSON
 import Threads
+import URLEncoding
 
 /// Looks up which privileges a login has on a path.
 protocol PermissionSource: Sendable {
@@ -28,7 +29,7 @@ struct ProxmoxPermissions: PermissionSource {
     func privileges(of credential: Credential, on path: String) async throws(WebRefusal) -> Set<
         String
     >? {
-        let target = "/access/permissions?path=\(PercentCoding.encoded(path))"
+        let target = "/access/permissions?path=\(URLText.encoded(path))"
         return try await get(target, as: credential, upTo: 1 << 20) { body in
             // The values only say whether a privilege is passed on.
             (try? JSONValue(parsing: body))?["data"]?.members.map { paths in

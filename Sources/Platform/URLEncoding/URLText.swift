@@ -1,5 +1,19 @@
-/// Decodes text of URLs and forms (RFC 3986 section 2.1; WHATWG URL, section 5).
+/// Encodes and decodes text of URLs and forms (RFC 3986 section 2.1; WHATWG URL, section 5).
 package enum URLText {
+    private static let unreserved = Set(
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~".utf8)
+
+    /// The text as a part of a URL's path or query.
+    ///
+    /// - Parameter kept: characters that are not encoded, besides letters, digits and "-._~".
+    package static func encoded(_ text: String, keeping kept: String = "") -> String {
+        text.utf8.map { octet in
+            unreserved.contains(octet) || kept.utf8.contains(octet)
+                ? String(Unicode.Scalar(octet))
+                : (octet < 16 ? "%0" : "%") + String(octet, radix: 16, uppercase: true)
+        }.joined()
+    }
+
     /// The percent-decoded text; `nil` if it is not UTF-8, or if a percent sign has no two digits
     /// after it.
     package static func decoded(_ text: some StringProtocol) -> String? {
