@@ -22,12 +22,13 @@ extension Problem {
     package static func providerUnused(_ kind: ProviderKind, path: String, warning: String)
         -> Problem
     {
-        Problem(
+        let table = kind.group.rawValue
+        return Problem(
             .providerUnused, .file(path), "\(prose: kind.product) is configured only in part",
             details: "\(unstructured: warning)",
             remedies: [
                 Remedy(
-                    "add what is missing, or take \(prose: kind.product) out of [\(kind.group.rawValue)]",
+                    "add what is missing, or take \(prose: kind.product) out of [\(table)]",
                     "then run `systemctl reload pipam`")
             ])
     }

@@ -46,6 +46,7 @@ package struct Peers: ControlHost {
         return (cluster, membership)
     }
 
+    /// Waits until this host has loaded the cluster's state; throws if that takes too long.
     package func awaitState() async throws(ControlError) {
         guard let cluster, await !cluster.loading.wait(within: ClusterRuntime.loadingTimeout) else {
             return
@@ -57,8 +58,10 @@ package struct Peers: ControlHost {
             remedy: "try again; pipamctl status says what it waits for" + way)
     }
 
+    /// Waits until this host has applied all that the cluster has committed.
     package func catchUp() async throws(ControlError) { try await store.catchUp() }
 
+    /// The leader's answer to a call; `nil` if this host is to answer it.
     package func forwardToLeader<Answer>(_ call: ControlCall<Answer>) async throws(ControlError)
         -> [UInt8]?
     {

@@ -14,6 +14,7 @@ package struct DeviceHints: Sendable {
     ///   database.
     package init(registry: (@Sendable (MACAddress) -> String?)? = nil) { self.registry = registry }
 
+    /// The maker of a MAC address, or "private address"; `nil` if it is unknown.
     package func vendor(of mac: MACAddress) -> String? {
         guard let registry else { return nil }
         return registry(mac) ?? (mac.bits & Self.locallyAdministered == 0 ? nil : "private address")
