@@ -270,7 +270,8 @@ let agent: [Target] = [
         "ProviderDescriptors", "Monitor", "Mail", log),
     module(
         "Agent/Installer", "Problems", "Control", "ControlText", "ResolverSetup", "ProxmoxGuests",
-        "GuardedFiles", "Inventory", "Sockets", "TerminalText"),
+        "GuardedFiles", "Inventory", "Sockets", "TerminalText", "ProviderCatalog",
+        "ProviderDescriptors", "SettingsSchema"),
     module(
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
@@ -295,7 +296,8 @@ let programs: [Target] = [
         name: "pipamctl",
         dependencies: [
             "Installer", "Control", "ControlText", "ResolverSetup", "Inventory", "GuardedFiles",
-            "Problems", "TerminalText", argumentParser,
+            "Problems", "TerminalText", "ProviderCatalog", "ProviderDescriptors", "PowerDNS",
+            "DynamicUpdate", "NetBox", "PHPIPAM", argumentParser,
         ],
         path: "Sources/Programs/pipamctl", swiftSettings: small),
     // This program runs as root, so it links as little code as possible.

@@ -1,5 +1,9 @@
 import ArgumentParser
+import DynamicUpdate
 import Installer
+import NetBox
+import PHPIPAM
+import PowerDNS
 
 /// The option that gives a provider's secret.
 struct SecretOption: ParsableArguments {
@@ -71,7 +75,7 @@ extension Provider.Add {
     /// `pipamctl provider add powerdns`
     struct PowerDNS: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: ProviderKind.powerDNS.rawValue,
+            commandName: PowerDNSSettings.name,
             abstract: "Write names to a PowerDNS Authoritative Server, through its API.",
             discussion: """
                 The secret is the api-key of pdns.conf. That file also needs api=yes, \
@@ -80,7 +84,7 @@ extension Provider.Add {
                 that others made there stay as they are.
                 """)
 
-        @Option(help: "The URL of the API, such as \(ProviderKind.powerDNS.exampleAddress).")
+        @Option(help: "The URL of the API, such as \(PowerDNSSettings.exampleAddress).")
         var url: String?
 
         @OptionGroup var secret: SecretOption
@@ -90,7 +94,7 @@ extension Provider.Add {
 
         func run() async throws {
             var request = ProviderRequest(
-                .powerDNS, at: url, secretFile: secret.secretFile, caFile: trust.caFile,
+                PowerDNSSettings.self, at: url, secretFile: secret.secretFile, caFile: trust.caFile,
                 fingerprint: trust.fingerprint)
             request.addedZones = zones.added
             try await request.run(options.session)
@@ -100,7 +104,7 @@ extension Provider.Add {
     /// `pipamctl provider add rfc2136`
     struct DynamicUpdate: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: ProviderKind.dynamicUpdate.rawValue,
+            commandName: DynamicUpdateSettings.name,
             abstract: "Write names to BIND, Knot or another name server, by dynamic updates.",
             discussion: """
                 The secret is that of a TSIG key, which may update and transfer the zones from all \
@@ -124,7 +128,8 @@ extension Provider.Add {
         @OptionGroup var options: ProviderOptions
 
         func run() async throws {
-            var request = ProviderRequest(.dynamicUpdate, at: server, secretFile: secret.secretFile)
+            var request = ProviderRequest(
+                DynamicUpdateSettings.self, at: server, secretFile: secret.secretFile)
             request.addedZones = zones.added
             request.keyName = key
             request.algorithm = algorithm
@@ -135,7 +140,7 @@ extension Provider.Add {
     /// `pipamctl provider add netbox`
     struct NetBox: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: ProviderKind.netBox.rawValue,
+            commandName: NetBoxSettings.name,
             abstract: "Write guests, their interfaces and addresses to NetBox.",
             discussion: """
                 The secret is a write-enabled token. The command names any permission that its \
@@ -144,7 +149,7 @@ extension Provider.Add {
                 you say yes when it asks, or list comments in ipam.netbox.fields.
                 """)
 
-        @Option(help: "NetBox's URL, such as \(ProviderKind.netBox.exampleAddress).")
+        @Option(help: "NetBox's URL, such as \(NetBoxSettings.exampleAddress).")
         var url: String?
 
         @Option(
@@ -166,7 +171,7 @@ extension Provider.Add {
 
         func run() async throws {
             var request = ProviderRequest(
-                .netBox, at: url, secretFile: secret.secretFile, caFile: trust.caFile,
+                NetBoxSettings.self, at: url, secretFile: secret.secretFile, caFile: trust.caFile,
                 fingerprint: trust.fingerprint)
             request.values = [("cluster", cluster)]
             request.administratorTokenFile = adminTokenFile
@@ -177,7 +182,7 @@ extension Provider.Add {
     /// `pipamctl provider add phpipam`
     struct PHPIPAM: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: ProviderKind.phpIPAM.rawValue,
+            commandName: PHPIPAMSettings.name,
             abstract: "Write guests' addresses to phpIPAM.",
             discussion: """
                 The secret is the code of an app with the permission Read / Write and the security \
@@ -185,7 +190,7 @@ extension Provider.Add {
                 a varchar custom field pipam of size 255 first.
                 """)
 
-        @Option(help: "phpIPAM's URL, such as \(ProviderKind.phpIPAM.exampleAddress).")
+        @Option(help: "phpIPAM's URL, such as \(PHPIPAMSettings.exampleAddress).")
         var url: String?
 
         @Option(help: ArgumentHelp("The app's id (default: pipam).", valueName: "id"))
@@ -203,7 +208,7 @@ extension Provider.Add {
 
         func run() async throws {
             var request = ProviderRequest(
-                .phpIPAM, at: url, secretFile: secret.secretFile, caFile: trust.caFile,
+                PHPIPAMSettings.self, at: url, secretFile: secret.secretFile, caFile: trust.caFile,
                 fingerprint: trust.fingerprint)
             request.values = [("app", app), ("user", user)]
             try await request.run(options.session)

@@ -2,6 +2,8 @@ import ArgumentParser
 import Control
 import ControlText
 import Installer
+import ProviderCatalog
+import ProviderDescriptors
 
 /// The options of the commands that add and remove a provider.
 struct ProviderOptions: ParsableArguments {
@@ -64,7 +66,11 @@ struct Provider: AsyncParsableCommand {
                 Exits with 2 if other hosts still have the provider in their own files.
                 """)
 
-        @Argument(help: "The provider: powerdns, rfc2136, netbox, phpipam or webhook.NAME.")
+        private static let names = ProviderCatalog.kinds.map {
+            $0.hasNamedServers ? "\($0.name).NAME" : $0.name
+        }
+
+        @Argument(help: "The provider, one of: \(names.joined(separator: ", ")).")
         var provider: String
 
         @Flag(help: "Delete what pipam wrote or adopted there.")
@@ -76,7 +82,7 @@ struct Provider: AsyncParsableCommand {
         @OptionGroup var options: ProviderOptions
 
         func validate() throws {
-            guard ProviderKind.isName(provider.lowercased()) else {
+            guard ProviderCatalog.kind(of: provider.lowercased()) != nil else {
                 throw ValidationError(
                     "There is no such kind of provider; pipamctl provider list shows the names.")
             }

@@ -1,6 +1,8 @@
 import ArgumentParser
 import Installer
 import Inventory
+import ProviderCatalog
+import ProviderDescriptors
 
 /// `pipamctl setup`
 struct Setup: AsyncParsableCommand {
@@ -180,10 +182,12 @@ struct Setup: AsyncParsableCommand {
 
     /// The providers that `--add-to-provider` names.
     private func extendedProviders() throws -> [ProviderKind] {
-        try addToProvider.map { name in
-            guard let kind = ProviderKind(rawValue: name.lowercased()),
-                [.powerDNS, .dynamicUpdate].contains(kind)
-            else { throw ValidationError("--add-to-provider takes powerdns or rfc2136.") }
+        let kinds = ProviderCatalog.kinds(in: .dns).filter { !$0.hasNamedServers }
+        return try addToProvider.map { name in
+            guard let kind = kinds.first(where: { $0.name == name.lowercased() }) else {
+                let names = kinds.map { $0.name }.joined(separator: " or ")
+                throw ValidationError("--add-to-provider takes \(names).")
+            }
             return kind
         }
     }

@@ -22,6 +22,12 @@ package enum ProviderCatalog {
         }
     }
 
+    /// The path of the section of the provider with this name.
+    package static func table(of provider: String) -> [String] {
+        [(kind(of: provider)?.group ?? .dns).rawValue]
+            + provider.split(separator: ".", maxSplits: 1).map(String.init)
+    }
+
     /// The kinds whose sections are in a group's table.
     package static func kinds(in group: ProviderGroup) -> [ProviderKind] {
         kinds.filter { $0.group == group }

@@ -1,5 +1,7 @@
 import Control
 import Inventory
+import ProviderDescriptors
+import SettingsSchema
 import TerminalText
 
 /// `pipamctl provider add` up to the written files: tries the server, shows the changes, and asks.
@@ -11,13 +13,13 @@ struct ProviderAddition {
 
     func run() async throws {
         let before = try await session.providers()
-        if let own = before.ownAccess(to: kind.rawValue), own.isSecretInUnit == true {
+        if let own = before.ownAccess(to: kind.name), own.isSecretInUnit == true {
             throw ControlError.conflict(
                 "the secret comes from \(own.secretPlace ?? ""), which this command can neither "
                     + "read nor change",
                 remedy: "change it and the settings by hand, or move the secret to a file")
         }
-        var files = try request.files(session, isKeyFree: before.isUpdateKeyFree)
+        var files = try request.files(session, isKeyFree: before.isKeyFree(of: kind.name))
         let forecast = try settleZones(in: &files)
         if let obstacle = forecast.obstacle {
             let isSetUp =
@@ -40,7 +42,7 @@ struct ProviderAddition {
         // Also without a change: an earlier run may have ended before this.
         try session.reloadAgent()
         try await ProviderRollout(
-            name: kind.rawValue, forecast: forecast, files: files, session: session
+            name: kind.name, forecast: forecast, files: files, session: session
         ).run()
     }
 
@@ -71,7 +73,7 @@ struct ProviderAddition {
             return forecast
         }
         throw ControlError.conflict(
-            refused.reason, remedy: kind.namingOptions(in: refused.remedy))
+            refused.reason, remedy: namingOptions(in: refused.remedy))
     }
 
     /// Whether a domain is to be added to the list. The server may be public, so `--yes` is no
@@ -79,7 +81,7 @@ struct ProviderAddition {
     private func isWanted(_ domain: String) throws -> Bool {
         guard session.isAsked, request.addedZones.isEmpty else { return false }
         return try session.questions.ask(
-            "\(kind.rawValue) does not get the names in \(domain). Write them there too", "no",
+            "\(kind.name) does not get the names in \(domain). Write them there too", "no",
             SetupQuestions.isYes)
     }
 
@@ -89,7 +91,7 @@ struct ProviderAddition {
         try session.say(
             "pipam may read \(Wording.first(refused.names)), and not update it: \(refused.reason).",
             "It can write the forward names alone. For reverse names too, "
-                + kind.namingOptions(in: refused.remedy) + ".",
+                + namingOptions(in: refused.remedy) + ".",
             "Reverse zones are then listed one by one. To get all again, or a later one, run this "
                 + "with --add-zone in-addr.arpa, or with that zone.")
         guard session.isAsked else { return true }
@@ -109,8 +111,8 @@ struct ProviderAddition {
         } catch {
             let subject = step == .fields ? "creating the custom fields: " : ""
             throw .conflict(
-                subject + kind.namingOptions(in: error.problem),
-                remedy: kind.namingOptions(in: error.remedy))
+                subject + namingOptions(in: error.problem),
+                remedy: namingOptions(in: error.remedy))
         }
     }
 
@@ -119,18 +121,19 @@ struct ProviderAddition {
     )
         throws
     {
-        let what = kind.secret(in: files).map { "the \($0.title)" } ?? "unsigned updates"
+        let what =
+            ProviderSecret(of: kind, in: files).map { "the \($0.title)" } ?? "unsigned updates"
         var lines = ["\(forecast.server) accepts \(what)."]
         if !forecast.missingFields.isEmpty {
             lines.append("Custom fields to create: \(Wording.first(forecast.missingFields))")
         }
         lines += forecast.lines
-        if let former = before[kind.rawValue]?.address, former != forecast.address {
+        if let former = before[kind.name]?.address, former != forecast.address {
             lines.append(
                 "If \(former) is another server, what pipam wrote there stays. To delete it, run "
-                    + "pipamctl provider remove \(kind.rawValue) first.")
+                    + "pipamctl provider remove \(kind.name) first.")
         }
-        if files.isSecretNew, before.ownAccess(to: kind.rawValue)?.sharesKey == true {
+        if files.isSecretNew, before.ownAccess(to: kind.name)?.sharesKey == true {
             lines.append(
                 "Zone transfers are signed with the present key too; see to the secondaries.")
         }
@@ -141,11 +144,24 @@ struct ProviderAddition {
         try StandardStreams.emit(files.preview)
     }
 
+    /// A remedy of the agent, with this command's options in place of the settings that it names.
+    private func namingOptions(in text: String) -> String {
+        let options = ["url", "server", "key", "user", "app", "cluster", "ca_file", "fingerprint"]
+        let kept = text.replacing("\(kind.section).server_id", with: "server_id")
+            .replacing(
+                "run pipamctl provider add \(kind.name), or put",
+                with: "run this again and give the new secret, or put")
+        return options.reduce(kept) { text, key in
+            text.replacing("\(kind.section).\(key)", with: "--" + key.replacing("_", with: "-"))
+        }
+    }
+
     /// A token that may create the missing custom fields; `nil` if none is needed.
     private func administratorToken(for forecast: ProviderForecast) throws -> String? {
         guard !forecast.missingFields.isEmpty, !session.options.dryRun else { return nil }
+        let name = kind.secrets.first?.credential ?? ""
         let read = { (octets: [UInt8]) throws(ControlError) in
-            try session.secret(in: octets, name: "netbox-token").text
+            try session.secret(in: octets, name: name).text
         }
         if let path = request.administratorTokenFile {
             return try read(try SecretInput.whole(path))

@@ -1,5 +1,6 @@
 import Control
 import Glibc
+import ProviderCatalog
 import TerminalText
 
 /// The files with one provider's settings and secret, as they would be after a command. Nothing is
@@ -25,7 +26,7 @@ struct ProviderFiles {
 
     init(of provider: String, on host: SetupHost) throws(ControlError) {
         let settings = try SetupSettings(host)
-        let table = ProviderKind.table(of: provider)
+        let table = ProviderCatalog.table(of: provider)
         var shared = settings.shared
         if let named = settings.own.text.texts(["cluster", "settings_file"])?.first {
             shared = named.isEmpty ? nil : try SetupSettings.Document(path: named)
@@ -91,7 +92,7 @@ struct ProviderFiles {
     /// instead stays as it is: other programs may read it too.
     ///
     /// - Parameter text: `nil` keeps the present secret.
-    mutating func use(secret text: String?, as setting: ProviderKind.SecretSetting)
+    mutating func use(secret text: String?, as setting: ProviderSecret)
         throws(ControlError)
     {
         secretName = setting.fileName
@@ -130,7 +131,7 @@ struct ProviderFiles {
     }
 
     /// Removes the provider's section, and its secret if that is in the usual file.
-    mutating func removeProvider(secret: ProviderKind.SecretSetting?) throws(ControlError) {
+    mutating func removeProvider(secret: ProviderSecret?) throws(ControlError) {
         try forgetTrust()
         try remove(table)
         if let secret { try remove(secret: secret) }
@@ -147,7 +148,7 @@ struct ProviderFiles {
     }
 
     /// Removes the section of a secret, and its usual file.
-    mutating func remove(secret: ProviderKind.SecretSetting) throws(ControlError) {
+    mutating func remove(secret: ProviderSecret) throws(ControlError) {
         try remove(secret.table)
         let path = host.secretFile(secret.fileName)
         if access(path, F_OK) == 0 { obsolete.append(path) }

@@ -2,6 +2,8 @@ import Control
 import ControlText
 import Glibc
 import Problems
+import ProviderCatalog
+import ProviderDescriptors
 import TerminalText
 
 /// `pipamctl provider remove`: deletes pipam's records if asked to, takes the provider out of the
@@ -68,10 +70,10 @@ package struct ProviderRemoval {
             _ = try await client.answer(
                 to: ProviderAPI.clean(.init(dryRun: true, provider: name, forget: true)))
         }
-        let kind = ProviderKind(rawValue: name)
-        let isSecretFree =
-            kind != .dynamicUpdate || before.isUpdateKeyFree
-        try files.removeProvider(secret: isSecretFree ? kind?.secret(in: files) : nil)
+        let kind = ProviderCatalog.kind(of: name)
+        let isSecretFree = kind?.usesTSIG != true || before.isKeyFree(of: name)
+        let secret = isSecretFree ? kind.flatMap { ProviderSecret(of: $0, in: files) } : nil
+        try files.removeProvider(secret: secret)
         try session.service.trial(.removal, files.draft(socket: session.socket))
         return files
     }

@@ -1,6 +1,7 @@
 import Control
 import GuardedFiles
 import Inventory
+package import ProviderDescriptors
 import TerminalText
 
 /// What `pipamctl provider add` was asked for. It asks for the rest, and turns all into settings.
@@ -44,12 +45,12 @@ package struct ProviderRequest {
     ///
     /// - Parameter isKeyFree: whether the present TSIG key may go when another takes its place.
     func files(_ session: ProviderSession, isKeyFree: Bool) throws -> ProviderFiles {
-        let present = try ProviderFiles(of: kind.rawValue, on: session.host)
+        let present = try ProviderFiles(of: kind.name, on: session.host)
         var files = present
         try set(kind.addressKey, to: try address ?? askForAddress(files, session), in: &files)
-        if kind != .dynamicUpdate { try settleScheme(in: &files) }
-        if kind == .netBox, !present.hasProvider, session.host.isProxmox {
-            try set("cluster", to: session.host.clusterName, in: &files)
+        if kind.addressKey == "url" { try settleScheme(in: &files) }
+        if let key = kind.clusterNameKey, !present.hasProvider, session.host.isProxmox {
+            try set(key, to: session.host.clusterName, in: &files)
         }
         for (key, text) in values { try set(key, to: text, in: &files) }
         try files.list(addedZones)
@@ -60,37 +61,29 @@ package struct ProviderRequest {
         if let path = caFile {
             try files.trust(authorities: try Self.certificates(in: path))
         }
-        if kind == .dynamicUpdate {
+        if kind.usesTSIG {
             try stageKey(in: &files, present, session)
-            if isKeyFree, let former = kind.secret(in: present),
-                former.table != kind.secret(in: files)?.table
+            if isKeyFree, let former = ProviderSecret(of: kind, in: present),
+                former.table != ProviderSecret(of: kind, in: files)?.table
             {
                 try files.remove(secret: former)
             }
-        } else if let setting = kind.secret(in: files) {
-            let former = present.hasProvider ? kind.secret(in: present) : nil
-            // phpIPAM refuses settings with both a user and the app's code.
+        } else if let setting = ProviderSecret(of: kind, in: files) {
+            let former = present.hasProvider ? ProviderSecret(of: kind, in: present) : nil
+            // Settings with two kinds of login are refused.
             if let former, former.key != setting.key {
                 for key in [former.key, former.key + "_file"] { try files.unset(key) }
             }
             let found = try secret(for: setting, mayKeep: former?.key == setting.key, session)
             try files.use(secret: found?.text, as: setting)
         }
-        if kind == .netBox, !present.hasProvider, session.isAsked, try sendsNotes(session) {
-            try files.set("fields", to: SettingsText.list(NetBoxFields.all))
+        if let optIn = kind.optIn, !present.hasProvider, session.isAsked {
+            try StandardStreams.emit(prose: "\n\(optIn.explanation)\n")
+            if try session.questions.ask(optIn.question, "no", SetupQuestions.isYes) {
+                try files.set(optIn.key, to: SettingsText.list(optIn.values))
+            }
         }
         return files
-    }
-
-    private func sendsNotes(_ session: ProviderSession) throws -> Bool {
-        try StandardStreams.emit(
-            prose: """
-
-                The guests' notes can go to NetBox as comments. Everybody who reads NetBox or a
-                backup of pipam then sees them, with any passwords in them.
-
-                """)
-        return try session.questions.ask("Send the notes", "no", SetupQuestions.isYes)
     }
 
     private func set(
@@ -138,7 +131,7 @@ package struct ProviderRequest {
 
     /// The secret from its file or from the person; `nil` to keep the present one.
     private func secret(
-        for setting: ProviderKind.SecretSetting, mayKeep: Bool, _ session: ProviderSession
+        for setting: ProviderSecret, mayKeep: Bool, _ session: ProviderSession
     ) throws -> FoundSecret? {
         let name = setting.fileName
         if let secretFile {
@@ -166,16 +159,16 @@ package struct ProviderRequest {
     )
         throws
     {
-        let former = kind.secret(in: present)
+        let former = ProviderSecret(of: kind, in: present)
         // Updates that the settings leave unsigned stay so, unless a key is given.
         if present.hasProvider, former == nil, keyName == nil, secretFile == nil { return }
         let meant = keyName ?? present.text("key") ?? "pipam"
-        var setting = ProviderKind.secret(ofKey: meant, in: present)
+        var setting = ProviderSecret(ofKey: meant, in: present)
         let isOthers = { (table: [String]) in present.has(table) && table != former?.table }
         let found =
             isOthers(setting.table) && secretFile == nil
             ? nil : try secret(for: setting, mayKeep: present.has(setting.table), session)
-        let written = found?.keyName.map { ProviderKind.secret(ofKey: $0, in: present) }
+        let written = found?.keyName.map { ProviderSecret(ofKey: $0, in: present) }
         if keyName != nil, let written, written.fileName != setting.fileName {
             throw ControlError.invalid(
                 "the secret is that of a key with another name", remedy: "leave --key out")

@@ -1,5 +1,6 @@
 import Control
 import Glibc
+import ProviderCatalog
 import TerminalText
 
 /// What adding and removing a provider share: the host, its agent, and the person who is asked.
@@ -78,7 +79,7 @@ struct ProviderSession {
     /// file, that takes `config apply`, which is sent unless it would change anything else.
     func isInForce(_ provider: String, isShared: Bool) async throws(ControlError) -> Bool {
         let keys = try await client.answer(to: SettingsAPI.difference()).differences.map(\.key)
-        let section = ProviderKind.table(of: provider).joined(separator: ".") + "."
+        let section = ProviderCatalog.table(of: provider).joined(separator: ".") + "."
         let own = keys.filter { $0.hasPrefix(section) }
         if !isShared, !host.isProxmox, !own.isEmpty, own == keys {
             _ = try await client.answer(to: SettingsAPI.apply())
@@ -103,10 +104,9 @@ extension ProviderListAnswer {
     /// The provider of this name; `nil` if neither the cluster nor any member has it.
     subscript(name: String) -> ListedProvider? { providers.first { $0.name == name } }
 
-    /// Whether every host says that only the provider `rfc2136` needs its TSIG key.
-    var isUpdateKeyFree: Bool {
-        self[ProviderKind.dynamicUpdate.rawValue]?.members.allSatisfy { $0.sharesKey == false }
-            == true
+    /// Whether every host says that only this provider needs its TSIG key.
+    func isKeyFree(of name: String) -> Bool {
+        self[name]?.members.allSatisfy { $0.sharesKey == false } == true
     }
 
     /// How the host that was asked gets on with a provider.

@@ -1,4 +1,6 @@
 import Control
+import ProviderCatalog
+import ProviderDescriptors
 import TerminalText
 
 /// Tells of the providers whose lists of zones leave out setup's domain, and adds it to the lists
@@ -14,27 +16,30 @@ struct ProviderOffer {
     init(domain: String, providers: [String], given: [ProviderKind]) {
         self.domain = domain
         self.providers = providers
-        chosen = given.filter { providers.contains($0.rawValue) }
+        chosen = given.filter { providers.contains($0.name) }
     }
 
     /// Asks about each provider that no option names.
     mutating func ask(_ questions: SetupQuestions) throws {
         guard questions.isAsked else { return }
-        for kind in providers.compactMap(ProviderKind.init) where !chosen.contains(kind) {
+        for kind in providers.compactMap(ProviderCatalog.kind(of:))
+        where !kind.hasNamedServers && !isChosen(kind.name) {
             let question =
-                "The provider \(kind.rawValue) does not write \(domain). Add it to its zones"
+                "The provider \(kind.name) does not write \(domain). Add it to its zones"
             if try questions.ask(question, "no", SetupQuestions.isYes) { chosen.append(kind) }
         }
     }
 
+    private func isChosen(_ name: String) -> Bool { chosen.contains { $0.name == name } }
+
     /// What happens at these providers, to be shown before anything changes.
     var text: String {
         let lines = providers.map { name in
-            guard !chosen.contains(where: { $0.rawValue == name }) else {
+            guard !isChosen(name) else {
                 return "Afterwards, \(domain) is added to the zones of the provider \(name).\n"
             }
             let remedy =
-                ProviderKind(rawValue: name) == nil
+                ProviderCatalog.kind(of: name)?.hasNamedServers != false
                 ? "add it to dns.\(name).zones"
                 : "pipamctl provider add \(name) --add-zone \(domain)"
             return """
@@ -58,7 +63,7 @@ struct ProviderOffer {
                 try await request.run(session)
             } catch {
                 StandardStreams.complain(
-                    "pipamctl: then run pipamctl provider add \(kind.rawValue) --add-zone \(domain)"
+                    "pipamctl: then run pipamctl provider add \(kind.name) --add-zone \(domain)"
                 )
                 isDone = false
             }

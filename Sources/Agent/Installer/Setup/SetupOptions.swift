@@ -1,4 +1,5 @@
 package import Inventory
+package import ProviderDescriptors
 
 /// The values of `pipamctl setup`'s command line. What is `nil` or empty is asked for, or stays.
 package struct SetupOptions {
