@@ -22,9 +22,6 @@ package struct NetBoxDefaults: Hashable, Sendable {
         self.values = values
     }
 
-    /// The names of custom fields, sorted.
-    var customFields: [String] { values.keys.filter { Self.models[$0] == nil }.sorted() }
-
     /// Fields of NetBox's own for a new object, as the API accepts them.
     func body(for model: NetBoxModel) -> [String: JSONValue] {
         values.reduce(into: [:]) { body, field in
