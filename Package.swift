@@ -172,6 +172,7 @@ let platform: [Target] = [
     module("Platform/OpenSSL", "GuardedFiles", "COpenSSL", nioCore, settings: strict),
     module("Platform/Sockets"),
     module("Platform/URLEncoding"),
+    module("Platform/ChildProcesses"),
     module("Platform/GuardedFiles", "CSystemCalls"),
     module("Platform/InternationalNames", "CIDN2"),
     module("Platform/Workbooks", "CMinizip", "XMLReading"),
@@ -211,7 +212,7 @@ let agent: [Target] = [
         "Agent/ConfigurationFiles", "Problems", "Documents", "GuardedFiles", "Inventory", "Records",
         "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads", "Sockets", "CSystemCalls",
         "NameserverOptions", "SettingsSchema", "HTTPClient", "ProviderCatalog",
-        "ProviderDescriptors"),
+        "ProviderDescriptors", "ChildProcesses"),
     module(
         "Agent/NodeEnrolment", "Problems", "ConfigurationFiles", "GuardedFiles", "ClusterState",
         "Inventory", "Control", "OpenSSL", "Threads", "CSystemCalls"),
@@ -246,7 +247,7 @@ let agent: [Target] = [
     module(
         "Agent/AddressTags", "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
         "ProxmoxGuests", "GuardedFiles", "Inventory", "Planning", "ClusterState", "HostNetwork",
-        "Control", "OpenSSL", "TerminalText", "Threads", "CSystemCalls"),
+        "Control", "OpenSSL", "TerminalText", "Threads", "CSystemCalls", "ChildProcesses"),
     module(
         "Agent/Provisioning", "ConfigurationFiles", "StateStorage", "AddressAllocation",
         "AgentStatus", "GuardedFiles", "Inventory", "Records", "Zones", "ClusterState", "Planning",
@@ -271,7 +272,7 @@ let agent: [Target] = [
     module(
         "Agent/Installer", "Problems", "Control", "ControlText", "ResolverSetup", "ProxmoxGuests",
         "GuardedFiles", "Inventory", "Sockets", "TerminalText", "ProviderCatalog",
-        "ProviderDescriptors", "SettingsSchema"),
+        "ProviderDescriptors", "SettingsSchema", "ChildProcesses"),
     module(
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",
@@ -279,7 +280,7 @@ let agent: [Target] = [
         "Zones", "ClusterState", "Proxmox", "Consensus", "Nameserver", "Control", "ControlServing",
         "SmartProxy", "HTTPServer", "DNSWire", "WebServing", "OpenSSL", "TerminalText", "Threads",
         "AddressTags", "HardwareDatabase", "Planning", "NameserverOptions", "ProviderCatalog",
-        "ProviderDescriptors", "Monitor", log, lifecycle, unixSignals),
+        "ProviderDescriptors", "Monitor", "ChildProcesses", log, lifecycle, unixSignals),
 ]
 
 let programs: [Target] = [

@@ -1,3 +1,4 @@
+import ChildProcesses
 package import GuardedFiles
 package import Inventory
 package import Problems

@@ -1,6 +1,6 @@
+import ChildProcesses
 import Control
 import Glibc
-import GuardedFiles
 import TerminalText
 
 /// The agent of this host: its program, and its systemd service.

@@ -1,5 +1,5 @@
+import ChildProcesses
 import Control
-import GuardedFiles
 
 /// Runs child processes, converting their errors to `ControlError`.
 extension ChildProgram {

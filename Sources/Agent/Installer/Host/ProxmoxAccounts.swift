@@ -1,6 +1,6 @@
+import ChildProcesses
 import Control
 import FoundationEssentials
-import GuardedFiles
 
 /// The users, roles and permissions in Proxmox VE, as `pveum` lists them, and what is missing so
 /// that pipam can read guests and nothing more.

@@ -1,6 +1,6 @@
+import ChildProcesses
 import Control
 import Glibc
-import GuardedFiles
 import Inventory
 import TerminalText
 

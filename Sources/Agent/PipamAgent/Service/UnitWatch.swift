@@ -1,4 +1,5 @@
 import AgentStatus
+import ChildProcesses
 import Glibc
 import GuardedFiles
 import Problems
