@@ -82,7 +82,8 @@ let core: [Target] = [
 
 /// What settings are read from and declared with, below the edges that have settings.
 let configure: [Target] = [
-    module("Configure/Documents", "GuardedFiles", "Inventory", "CYAML", "TOMLKit"),
+    module("Configure/TOMLScanning", "Inventory"),
+    module("Configure/Documents", "GuardedFiles", "Inventory", "CYAML", "TOMLKit", "TOMLScanning"),
     module("Configure/SettingsSchema", "Documents", "Inventory"),
     module("Configure/NameserverOptions"),
 ]
@@ -212,7 +213,7 @@ let agent: [Target] = [
         "Agent/ConfigurationFiles", "Problems", "Documents", "GuardedFiles", "Inventory", "Records",
         "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads", "Sockets", "CSystemCalls",
         "NameserverOptions", "SettingsSchema", "HTTPClient", "ProviderCatalog",
-        "ProviderDescriptors", "ChildProcesses"),
+        "ProviderDescriptors", "ChildProcesses", "TOMLScanning"),
     module(
         "Agent/NodeEnrolment", "Problems", "ConfigurationFiles", "GuardedFiles", "ClusterState",
         "Inventory", "Control", "OpenSSL", "Threads", "CSystemCalls"),
@@ -268,7 +269,7 @@ let agent: [Target] = [
         "PeerConnections", "Nameserver", "Signing", "Control", "ControlServing",
         "InternationalNames", "OpenSSL", "TerminalText", "Threads", "Imports", "SmartProxy",
         "ResolverSetup", "AddressTags", "ProxmoxGuests", "Bridging", "ProviderCatalog",
-        "ProviderDescriptors", "Monitor", "Mail", log),
+        "ProviderDescriptors", "Monitor", "Mail", "TOMLScanning", log),
     module(
         "Agent/Installer", "Problems", "Control", "ControlText", "ResolverSetup", "ProxmoxGuests",
         "GuardedFiles", "Inventory", "Sockets", "TerminalText", "ProviderCatalog",

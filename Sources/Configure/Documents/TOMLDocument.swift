@@ -1,4 +1,5 @@
 import TOMLKit
+import TOMLScanning
 
 /// Reads TOML. TOMLKit gives the values but no positions. `TOMLScanner` finds the lines first, and
 /// refuses what TOMLKit's C++ parser cannot handle.
@@ -7,7 +8,12 @@ package enum TOMLDocument {
     package static func read(_ bytes: [UInt8]) throws(DocumentError) -> DocumentNode {
         let text = try DocumentText.text(of: bytes)
         var scanner = TOMLScanner(bytes)
-        let lines = try scanner.scan()
+        let lines: [[TOMLScanner.Step]: Int]
+        do {
+            lines = try scanner.scan()
+        } catch {
+            throw DocumentError(line: error.line, reason: error.reason)
+        }
         let table: TOMLTable
         do {
             table = try TOMLTable(string: text)

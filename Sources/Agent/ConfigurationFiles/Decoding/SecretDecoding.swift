@@ -2,6 +2,7 @@ import Documents
 import GuardedFiles
 import Inventory
 import SettingsSchema
+import TOMLScanning
 
 extension SecretKey {
     static let proxmoxToken = SecretKey(

@@ -8,7 +8,13 @@ import Inventory
 /// The scanner protects TOMLKit's C++ parser, which trusts its input too much: it recurses once for
 /// each part of a dotted key, of which one line could hold thousands; a NUL in a text hides the
 /// rest of it; and some broken headers and dates fail an assertion.
-struct TOMLScanner {
+package struct TOMLScanner {
+    /// A mistake in the document, and its line, counted from 1.
+    package struct Failure: Error {
+        package let line: Int
+        package let reason: String
+    }
+
     /// One step on the way from the root to a value.
     package enum Step: Hashable {
         case key(String)
@@ -32,12 +38,12 @@ struct TOMLScanner {
     private var listCounts: [[Step]: Int] = [:]
 
     /// Accepts any octets, valid or not.
-    init(_ bytes: [UInt8]) {
+    package init(_ bytes: [UInt8]) {
         self.bytes = bytes
     }
 
     /// Scans the document and returns the line of each key and list element, counted from 1.
-    package mutating func scan() throws(DocumentError) -> [[Step]: Int] {
+    package mutating func scan() throws(Failure) -> [[Step]: Int] {
         var table: [Step] = []
         skipByteOrderMark()
         while true {
@@ -55,7 +61,7 @@ struct TOMLScanner {
     // MARK: Statements
 
     /// Reads `[a.b]` or `[[a.b]]`. Returns the path of the table that the next keys belong to.
-    private mutating func header() throws(DocumentError) -> [Step] {
+    private mutating func header() throws(Failure) -> [Step] {
         let startLine = line
         advance()
         let isList = consume(UInt8(ascii: "["))
@@ -84,7 +90,7 @@ struct TOMLScanner {
     }
 
     /// Reads `a.b = value`.
-    private mutating func assignment(in table: [Step], depth: Int) throws(DocumentError) {
+    private mutating func assignment(in table: [Step], depth: Int) throws(Failure) {
         let startLine = line
         let parts = try dottedKey()
         var path = table
@@ -109,7 +115,7 @@ struct TOMLScanner {
         assigned.insert(path)
     }
 
-    private mutating func endOfLine() throws(DocumentError) {
+    private mutating func endOfLine() throws(Failure) {
         skipBlanks()
         if peek == UInt8(ascii: "\r") { advance() }
         guard let byte = peek else { return }
@@ -121,7 +127,7 @@ struct TOMLScanner {
 
     // MARK: Values
 
-    private mutating func value(at path: [Step], depth: Int) throws(DocumentError) {
+    private mutating func value(at path: [Step], depth: Int) throws(Failure) {
         guard depth <= Self.maximumDepth else {
             throw failure("lists and tables nested more than \(Self.maximumDepth) deep")
         }
@@ -137,7 +143,7 @@ struct TOMLScanner {
         }
     }
 
-    private mutating func list(at path: [Step], depth: Int) throws(DocumentError) {
+    private mutating func list(at path: [Step], depth: Int) throws(Failure) {
         advance()
         var index = 0
         while true {
@@ -153,7 +159,7 @@ struct TOMLScanner {
         }
     }
 
-    private mutating func inlineTable(at path: [Step], depth: Int) throws(DocumentError) {
+    private mutating func inlineTable(at path: [Step], depth: Int) throws(Failure) {
         advance()
         skipBlanks()
         if consume(UInt8(ascii: "}")) { return }
@@ -169,7 +175,7 @@ struct TOMLScanner {
     /// Reads `true`, `false` or a decimal number. Fractions and dates are refused: no key of ours
     /// accepts them, and toml++ 3.4.0 fails an assertion at a date whose time does not begin with a
     /// digit. The error does not quote the value, which may be a secret without quotes.
-    private mutating func bareValue(at path: [Step]) throws(DocumentError) {
+    private mutating func bareValue(at path: [Step]) throws(Failure) {
         let start = offset
         while let byte = peek, !" \t,]}#\r\n".utf8.contains(byte) {
             advance()
@@ -197,7 +203,7 @@ struct TOMLScanner {
 
     // MARK: Keys and strings
 
-    private mutating func dottedKey() throws(DocumentError) -> [String] {
+    private mutating func dottedKey() throws(Failure) -> [String] {
         var parts: [String] = []
         repeat {
             skipBlanks()
@@ -210,7 +216,7 @@ struct TOMLScanner {
         return parts
     }
 
-    private mutating func keyPart() throws(DocumentError) -> String {
+    private mutating func keyPart() throws(Failure) -> String {
         if peek == UInt8(ascii: "\"") || peek == UInt8(ascii: "'") {
             return try string(allowsManyLines: false)
         }
@@ -233,7 +239,7 @@ struct TOMLScanner {
     }
 
     /// Reads a string in any of the four forms. Returns its content.
-    private mutating func string(allowsManyLines: Bool) throws(DocumentError) -> String {
+    private mutating func string(allowsManyLines: Bool) throws(Failure) -> String {
         guard let quote = peek else { throw failure("a string is missing") }
         let quotes = [quote, quote, quote]
         let isTriple = allowsManyLines && bytes[offset...].starts(with: quotes)
@@ -253,7 +259,7 @@ struct TOMLScanner {
                 content.append(byte)
             }
         }
-        throw DocumentError(line: startLine, reason: "a string has no closing quote")
+        throw Failure(line: startLine, reason: "a string has no closing quote")
     }
 
     /// At a quote: skips the closing quotes and returns `true` if the string ends here. Of four or
@@ -272,7 +278,7 @@ struct TOMLScanner {
 
     /// Reads the rest of an escape. Only escapes that can be part of a key or stand for NUL are
     /// decoded; TOMLKit checks the others.
-    private mutating func escape() throws(DocumentError) -> [UInt8] {
+    private mutating func escape() throws(Failure) -> [UInt8] {
         guard let byte = peek else { throw failure("a string has no closing quote") }
         advance()
         let digitCount: Int
@@ -311,7 +317,7 @@ struct TOMLScanner {
         return true
     }
 
-    private mutating func expect(_ character: Unicode.Scalar) throws(DocumentError) {
+    private mutating func expect(_ character: Unicode.Scalar) throws(Failure) {
         guard consume(UInt8(ascii: character)) else {
             throw failure("'\(character)' is missing")
         }
@@ -346,15 +352,15 @@ struct TOMLScanner {
     /// message repeats parts of the key.
     private func refuseSecond(
         _ path: [Step], in known: Set<[Step]>
-    ) throws(DocumentError) {
+    ) throws(Failure) {
         if known.contains(path) { throw givenTwice(path) }
     }
 
-    private func givenTwice(_ path: [Step]) -> DocumentError {
+    private func givenTwice(_ path: [Step]) -> Failure {
         failure("\(Self.text(of: path)): given twice; remove one")
     }
 
-    private func failure(_ reason: String) -> DocumentError {
-        DocumentError(line: line, reason: reason)
+    private func failure(_ reason: String) -> Failure {
+        Failure(line: line, reason: reason)
     }
 }
