@@ -273,7 +273,7 @@ let agent: [Target] = [
     module(
         "Agent/Installer", "Problems", "Control", "ControlText", "ResolverSetup", "ProxmoxGuests",
         "GuardedFiles", "Inventory", "Sockets", "TerminalText", "ProviderCatalog",
-        "ProviderDescriptors", "SettingsSchema", "ChildProcesses"),
+        "ProviderDescriptors", "SettingsSchema", "ChildProcesses", "TOMLScanning"),
     module(
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",

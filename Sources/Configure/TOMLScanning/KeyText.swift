@@ -4,9 +4,12 @@ import Inventory
 package enum KeyText {
     /// Joins the parts with dots. Parts that are no bare key of TOML get quotes.
     package static func text(of parts: [String]) -> String {
-        parts.map { part in
-            let isBare = part.utf8.allSatisfy { $0.isLetterOrDigit || "-_".utf8.contains($0) }
-            return isBare && !part.isEmpty ? part : "\"\(part)\""
-        }.joined(separator: ".")
+        parts.map { !$0.isEmpty && $0.utf8.allSatisfy(isBare) ? $0 : "\"\($0)\"" }
+            .joined(separator: ".")
+    }
+
+    /// Whether the byte is allowed in an unquoted TOML key.
+    package static func isBare(_ byte: UInt8) -> Bool {
+        byte.isLetterOrDigit || "-_".utf8.contains(byte)
     }
 }

@@ -114,6 +114,19 @@ import Testing
         #expect(text.octets == Array(written.utf8))
     }
 
+    @Test(arguments: ["yes", "two words;", "[a.example, b.example]", "\u{201C}a\u{201D}"])
+    func aValueWithoutQuotesIsReplaced(value: String) throws {
+        var text = try text("[dns]\r\ncontact = \(value) # ours\r\n")
+        try text.set("contact", in: ["dns"], to: "1")
+        #expect(text.octets == Array("[dns]\r\ncontact = 1 # ours\r\n".utf8))
+    }
+
+    @Test func aMissingValueGoesBeforeTheComment() throws {
+        var text = try text("ttl = # ours")
+        try text.set("ttl", in: [], to: "1")
+        #expect(text.octets == Array("ttl = 1# ours".utf8))
+    }
+
     @Test func aTextThatIsCutOffIsReadOrRefused() {
         let octets = Array(Self.written.utf8)
         for count in octets.indices {

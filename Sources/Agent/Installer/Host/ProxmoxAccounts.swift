@@ -1,6 +1,7 @@
 import ChildProcesses
 import Control
 import FoundationEssentials
+import TOMLScanning
 
 /// The users, roles and permissions in Proxmox VE, as `pveum` lists them, and what is missing so
 /// that pipam can read guests and nothing more.
@@ -187,7 +188,7 @@ extension AccountCommand: CustomStringConvertible {
     var description: String {
         (["pveum"] + arguments).map { word in
             let isPlain = word.utf8.allSatisfy { octet in
-                SettingsScanner.isBare(octet) || "@/.,".utf8.contains(octet)
+                KeyText.isBare(octet) || "@/.,".utf8.contains(octet)
             }
             return isPlain ? word : "'\(word)'"
         }.joined(separator: " ")

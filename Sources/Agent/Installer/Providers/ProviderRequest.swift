@@ -2,6 +2,7 @@ import Control
 import GuardedFiles
 import Inventory
 package import ProviderDescriptors
+import TOMLScanning
 import TerminalText
 
 /// What `pipamctl provider add` was asked for. It asks for the rest, and turns all into settings.
@@ -175,7 +176,7 @@ package struct ProviderRequest {
         }
         setting = written ?? setting
         let name = String(setting.fileName.trimmingPrefix("tsig-"))
-        guard name.utf8.allSatisfy({ SettingsScanner.isBare($0) || $0 == UInt8(ascii: ".") }) else {
+        guard name.utf8.allSatisfy({ KeyText.isBare($0) || $0 == UInt8(ascii: ".") }) else {
             throw ControlError.invalid(
                 "the key's name has characters other than letters, digits, dots, - and _",
                 remedy: "give the key another name at the server")

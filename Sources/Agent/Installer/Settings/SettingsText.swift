@@ -1,36 +1,15 @@
 import Control
 import Inventory
+import TOMLScanning
 
 /// A configuration in TOML. Single values can be changed; everything else stays as it was written,
 /// comments and order included.
 struct SettingsText {
-    /// A line `key = value`.
-    struct Value {
-        /// The keys from the root: "mapping", "example.com", "networks".
-        let path: [String]
-        let range: Range<Int>
-        /// All texts in the value, also those in lists.
-        let texts: [String]
-        /// The whole lines of key and value.
-        let lines: Range<Int>
-    }
-
-    /// `[table]`
-    struct Table {
-        let path: [String]
-        /// The range between the brackets.
-        let name: Range<Int>
-        /// The whole line of the header.
-        let line: Range<Int>
-        /// The offset after the last line that belongs to it.
-        var end: Int
-    }
-
     private(set) var octets: [UInt8]
     /// The file's path, for error messages.
     let path: String
-    private var values: [Value] = []
-    private var tables: [Table] = []
+    private var values: [TOMLOutline.Value] = []
+    private var tables: [TOMLOutline.Table] = []
 
     /// Throws if it is no TOML. This does not find all mistakes; `pipam check-config` does.
     init(_ octets: [UInt8], path: String) throws(ControlError) {
@@ -75,12 +54,12 @@ struct SettingsText {
             octets.insert(
                 contentsOf: ((isEnded ? "" : "\n") + "\(key) = \(value)\n").utf8, at: old.end)
         } else if values.contains(where: { isAbout($0.path, place) }) {
-            throw byHand("[\(Self.name(table))] \(key) = \(value)")
+            throw byHand("[\(KeyText.text(of: table))] \(key) = \(value)")
         } else {
             if let last = octets.last {
                 octets += (last == UInt8(ascii: "\n") ? "\n" : "\n\n").utf8
             }
-            octets += "[\(Self.name(table))]\n\(key) = \(value)\n".utf8
+            octets += "[\(KeyText.text(of: table))]\n\(key) = \(value)\n".utf8
         }
         try scan()
     }
@@ -97,9 +76,9 @@ struct SettingsText {
         let place = Self.folded(table)
         let headers = tables.filter { $0.path.starts(with: place) }
         guard headers.count == 1, headers[0].path == place else {
-            throw byHand("[\(Self.name(new))] in place of [\(Self.name(table))]")
+            throw byHand("[\(KeyText.text(of: new))] in place of [\(KeyText.text(of: table))]")
         }
-        octets.replaceSubrange(headers[0].name, with: Self.name(new).utf8)
+        octets.replaceSubrange(headers[0].name, with: KeyText.text(of: new).utf8)
         try scan()
     }
 
@@ -171,21 +150,18 @@ struct SettingsText {
             remedy: "change it by hand: \(what)")
     }
 
-    /// Formats a key path as a dotted TOML key, with quotes where needed.
-    private static func name(_ path: [String]) -> String {
-        path.map { part in
-            let isBare = part.utf8.allSatisfy { SettingsScanner.isBare($0) }
-            return isBare && !part.isEmpty ? part : "\"\(part)\""
-        }.joined(separator: ".")
-    }
-
     /// Lowercases a key path, since pipam's keys are case-insensitive.
     private static func folded(_ path: [String]) -> [String] { path.map { $0.lowercased() } }
 
     private mutating func scan() throws(ControlError) {
-        var scanner = SettingsScanner(octets, path: path)
-        try scanner.scan()
-        values = scanner.values
-        tables = scanner.tables
+        do {
+            let outline = try TOMLOutline(octets)
+            values = outline.values
+            tables = outline.tables
+        } catch {
+            throw .conflict(
+                "\(path):\(error.line): \(error.reason)",
+                remedy: "correct it; pipam check-config says what is wrong")
+        }
     }
 }

@@ -1,5 +1,6 @@
 package import Control
 import FoundationEssentials
+import TOMLScanning
 import TerminalText
 
 /// How guests are read if this is no Proxmox VE host: over the network, with a token that somebody
@@ -27,7 +28,7 @@ package struct RemoteAccess {
         while url.hasSuffix("/") { url.removeLast() }
         let place = url.split(separator: "/", omittingEmptySubsequences: false)
         guard place.count == 3, place[0] == "https:", !place[2].isEmpty,
-            place[2].utf8.allSatisfy({ SettingsScanner.isBare($0) || ".:[]".utf8.contains($0) })
+            place[2].utf8.allSatisfy({ KeyText.isBare($0) || ".:[]".utf8.contains($0) })
         else {
             throw .invalid(
                 "that is not an address of Proxmox's API",

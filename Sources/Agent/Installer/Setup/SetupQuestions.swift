@@ -1,6 +1,7 @@
 package import Control
 import Glibc
 import Inventory
+import TOMLScanning
 import TerminalText
 
 /// The values for setup, from the command line, a person, or the present settings.
@@ -273,7 +274,7 @@ package struct SetupQuestions {
         let isName = name.split(separator: ".", omittingEmptySubsequences: false).allSatisfy {
             (1...63).contains($0.utf8.count) && $0.first != "-" && $0.last != "-"
                 && $0.utf8.allSatisfy { octet in
-                    SettingsScanner.isBare(octet) && octet != UInt8(ascii: "_")
+                    KeyText.isBare(octet) && octet != UInt8(ascii: "_")
                 }
         }
         guard isName, name.utf8.count <= 253 else {
