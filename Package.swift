@@ -103,7 +103,7 @@ let edges: [Target] = [
         settings: strict),
     module(
         "Publish/Nameserver", "Inventory", "Records", "Zones", "ZoneFiles", "OpenSSL", "DNSWire",
-        "DnstapMessages", "Threads", "CSystemCalls", "NameserverOptions", nioCore, nioPosix,
+        "DnstapMessages", "Threads", "CSystemCalls", "NameserverOptions", "TSIG", nioCore, nioPosix,
         protobuf, settings: strict),
     module(
         "Publish/Signing", "Inventory", "Records", "Zones", "OpenSSL", "Threads", "CSystemCalls"),
@@ -126,8 +126,8 @@ let edges: [Target] = [
         "Serve/WebServing", "Control", "HTTPClient", "HTTPServer", "OpenSSL", "GuardedFiles",
         "Inventory", "Threads", "JSON", "URLEncoding", log, lifecycle, exclude: ["page"]),
     module(
-        "Publish/ProviderDescriptors", "DNSWire", "ForeignZones", "HTTPClient", "Inventory",
-        "Planning", "Records", "SettingsSchema"),
+        "Publish/ProviderDescriptors", "ForeignZones", "HTTPClient", "Inventory",
+        "Planning", "Records", "SettingsSchema", "TSIG"),
     module(
         "Publish/ProviderCatalog", "DynamicUpdate", "NetBox", "PHPIPAM", "PowerDNS",
         "ProviderDescriptors", "Webhook"),
@@ -141,7 +141,7 @@ let edges: [Target] = [
         "URLEncoding"),
     module(
         "Publish/DynamicUpdate", "ForeignZones", "Inventory", "Planning", "Records", "DNSWire",
-        "Threads", "ProviderDescriptors", "SettingsSchema", nioCore, nioPosix),
+        "Threads", "ProviderDescriptors", "SettingsSchema", "TSIG", nioCore, nioPosix),
     module(
         "Publish/Webhook", "ForeignZones", "ProviderHTTP", "Inventory", "Planning", "Records",
         "HTTPClient", "Threads", "Documents", "ProviderDescriptors", "SettingsSchema", "JSON"),
@@ -179,7 +179,8 @@ let platform: [Target] = [
     module("Platform/Workbooks", "CMinizip", "XMLReading"),
     module("Platform/XMLReading", "CExpat"),
     module("Platform/HardwareDatabase", "CSystemd"),
-    module("Platform/DNSWire", "OpenSSL", settings: strict),
+    module("Platform/DNSWire", settings: strict),
+    module("Platform/TSIG", "DNSWire", "OpenSSL", settings: strict),
     module("Platform/DnstapMessages", protobuf, exclude: ["dnstap.proto"], settings: generated),
     module("Platform/HTTPClient", "OpenSSL", "Threads", "CCurl"),
     module("Platform/Mail", "Threads", "CCurl"),
@@ -211,9 +212,9 @@ let system: [Target] = [
 let agent: [Target] = [
     module(
         "Agent/ConfigurationFiles", "Problems", "Documents", "GuardedFiles", "Inventory", "Records",
-        "Zones", "InternationalNames", "OpenSSL", "DNSWire", "Threads", "Sockets", "CSystemCalls",
+        "Zones", "InternationalNames", "OpenSSL", "Threads", "Sockets", "CSystemCalls",
         "NameserverOptions", "SettingsSchema", "HTTPClient", "ProviderCatalog",
-        "ProviderDescriptors", "ChildProcesses", "TOMLScanning"),
+        "ProviderDescriptors", "ChildProcesses", "TOMLScanning", "TSIG"),
     module(
         "Agent/NodeEnrolment", "Problems", "ConfigurationFiles", "GuardedFiles", "ClusterState",
         "Inventory", "Control", "OpenSSL", "Threads", "CSystemCalls"),
@@ -239,7 +240,8 @@ let agent: [Target] = [
         "Agent/ZonePublishing", "Problems", "ConfigurationFiles", "StateStorage", "AgentStatus",
         "ClusterMembership", "Inventory", "Planning", "Records", "Zones", "ClusterState",
         "Nameserver", "Signing", "Control", "HTTPClient", "OpenSSL", "DNSWire", "TerminalText",
-        "Threads", "AddressAllocation", "ForeignZones", "ProviderDescriptors", log, lifecycle),
+        "Threads", "AddressAllocation", "ForeignZones", "ProviderDescriptors", "TSIG", log,
+        lifecycle),
     module(
         "Agent/GuestObservation", "Problems", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "ProxmoxGuests", "GuardedFiles", "Inventory",
@@ -344,8 +346,8 @@ let tests: [Target] = [
         swiftSettings: strict),
     suite(
         "Agent/ConfigurationFilesTests", "Documents", "ConfigurationFiles", "GuardedFiles",
-        "Inventory", "DNSWire", "TestSupport", "AgentTestSupport", "DynamicUpdate", "HTTPClient",
-        "NetBox", "PHPIPAM", "PowerDNS", "ProviderDescriptors", "SettingsSchema"),
+        "Inventory", "TestSupport", "AgentTestSupport", "DynamicUpdate", "HTTPClient",
+        "NetBox", "PHPIPAM", "PowerDNS", "ProviderDescriptors", "SettingsSchema", "TSIG"),
     suite(
         "Agent/NodeEnrolmentTests", "Problems", "Documents", "ConfigurationFiles", "NodeEnrolment",
         "GuardedFiles", "Inventory", "ClusterState", "OpenSSL", "AgentTestSupport", "TestSupport"),
@@ -368,8 +370,8 @@ let tests: [Target] = [
         "Agent/ZonePublishingTests", "Documents", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "ZonePublishing", "Inventory", "Planning", "Records",
         "Zones", "ClusterState", "Consensus", "Nameserver", "PowerDNS", "DynamicUpdate",
-        "HTTPClient", "DNSWire", "Threads", "AgentTestSupport", "TestServers", "Problems",
-        "ForeignZones", "ProviderDescriptors", log),
+        "HTTPClient", "Threads", "AgentTestSupport", "TestServers", "Problems",
+        "ForeignZones", "ProviderDescriptors", "TSIG", log),
     suite(
         "Agent/GuestObservationTests", "Problems", "ConfigurationFiles", "StateStorage",
         "AgentStatus", "ClusterMembership", "GuestObservation", "ProxmoxGuests", "Inventory",
@@ -395,7 +397,7 @@ let tests: [Target] = [
         "AgentStatus", "ClusterMembership", "GuestObservation", "PipamAgent", "Inventory",
         "Records", "Zones", "ClusterState", "Proxmox", "Nameserver", "HTTPClient", "DNSWire",
         "NodeEnrolment", "AgentTestSupport", "TestServers", "NameserverOptions",
-        "ProviderDescriptors", "SettingsSchema", "Webhook", "JSON", log, lifecycle),
+        "ProviderDescriptors", "SettingsSchema", "Webhook", "JSON", "TSIG", log, lifecycle),
     suite("TidyTests"),
     // Appends to a log until it is killed.
     .executableTarget(
@@ -411,15 +413,15 @@ let tests: [Target] = [
         "TestServers", "TestSupport"),
     suite("Platform/InternationalNamesTests", "InternationalNames"),
     suite("Platform/ThreadsTests", "Threads"),
-    suite("Platform/DNSWireTests", "DNSWire", "TestSupport"),
+    suite("Platform/DNSWireTests", "DNSWire", "TestSupport", "TSIG"),
     suite(
         "Publish/NameserverTests", "Inventory", "Records", "Zones", "Nameserver", "HTTPClient",
         "OpenSSL", "DNSWire", "DnstapMessages", "TestServers", "TestSupport", "zone-server",
-        "ZoneFiles", "JSON", "NameserverOptions", protobuf),
+        "ZoneFiles", "JSON", "NameserverOptions", "TSIG", protobuf),
     // Transfers our zones to real secondary name servers.
     suite(
         "Publish/TransferTests", "Inventory", "Records", "Zones", "Nameserver", "OpenSSL",
-        "DNSWire", "ZoneFiles", "TestServers", "TestSupport"),
+        "DNSWire", "ZoneFiles", "TestServers", "TestSupport", "TSIG"),
     // Loads records from files, for zone-server and the DNS benchmark.
     .target(
         name: "RecordFiles", dependencies: ["Inventory", "Records", "Zones"],
@@ -461,7 +463,7 @@ let tests: [Target] = [
         "TestSupport"),
     suite(
         "Publish/DynamicUpdateTests", "ForeignZones", "Inventory", "Planning", "Records",
-        "DynamicUpdate", "DNSWire", "TestSupport", "TestServers", "JSON"),
+        "DynamicUpdate", "DNSWire", "TestSupport", "TestServers", "JSON", "TSIG"),
     suite(
         "Publish/WebhookTests", "Inventory", "Planning", "Records", "Webhook", "TestServers",
         "ForeignZones", "JSON"),

@@ -6,6 +6,7 @@ import ForeignZones
 import Inventory
 import Planning
 import Records
+import TSIG
 
 private let apex = DomainName("example.net.") ?? .root
 private let probe = DomainName("a.example.net.") ?? .root

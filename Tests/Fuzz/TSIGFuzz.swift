@@ -1,5 +1,7 @@
+import DNSWire
+
 // libFuzzer's entry for the check of signatures. It is compiled together with the sources of
-// DNSWire, as one module, beside the module that makes HMACs.
+// TSIG, as one module, beside DNSWire and the module that makes HMACs.
 
 /// Verifies any message, and checks what the name server relies on when it answers. The first octet
 /// chooses the time and the key, the rest is the message.

@@ -11,10 +11,9 @@ FUZZ_C := -I Sources/System/COpenSSL -I Sources/System/CLDNS -I .build/fuzz/modu
 .PHONY: fuzz
 fuzz: fuzz-query fuzz-answer fuzz-reply fuzz-stream fuzz-tsig fuzz-update fuzz-frame fuzz-zone fuzz-host ## Feed what reads strangers' bytes with random ones (SECONDS=n)
 
-# The code for HMACs is a module of its own, as it is for DNSWire.
+# The code for HMACs is a module of its own, as it is for TSIG.
 FUZZ_HMAC := $(addprefix Sources/Platform/OpenSSL/,MessageCode.swift OpenSSLError.swift SHA1Hasher.swift SHA256Hasher.swift)
-FUZZ_WIRE := -I .build/fuzz/modules -I Sources/System/COpenSSL -module-name DNSWire \
-    .build/fuzz/modules/hmac.o -lcrypto Sources/Platform/DNSWire/*.swift
+FUZZ_WIRE := -module-name DNSWire Sources/Platform/DNSWire/*.swift
 
 .PHONY: fuzz-hmac
 fuzz-hmac:
@@ -24,13 +23,14 @@ fuzz-hmac:
 	    $(FUZZ_HMAC)
 
 .PHONY: fuzz-tsig
-fuzz-tsig: fuzz-hmac
+fuzz-tsig: fuzz-wire
 	@mkdir -p .build/fuzz/signatures
-	$(FUZZ) -o .build/fuzz/tsig Tests/Fuzz/TSIGFuzz.swift $(FUZZ_WIRE)
+	$(FUZZ) -I .build/fuzz/modules $(FUZZ_C) -module-name TSIG -o .build/fuzz/tsig Tests/Fuzz/TSIGFuzz.swift \
+	    Sources/Platform/TSIG/*.swift $(patsubst %,.build/fuzz/modules/%.o,DNSWire hmac) -lcrypto
 	.build/fuzz/tsig $(FUZZ_RUN) -max_len=1000 .build/fuzz/signatures Tests/Fuzz/Seeds/tsig
 
 .PHONY: fuzz-query
-fuzz-query: fuzz-hmac
+fuzz-query:
 	@mkdir -p .build/fuzz/corpus
 	$(FUZZ) -o .build/fuzz/query-reader Tests/Fuzz/QueryReaderFuzz.swift $(FUZZ_WIRE)
 	.build/fuzz/query-reader $(FUZZ_RUN) -max_len=600 .build/fuzz/corpus
@@ -44,11 +44,13 @@ FUZZ_ANSWER := $(wildcard $(addprefix Sources/Publish/Nameserver/,Answering/*.sw
 
 .PHONY: fuzz-wire
 fuzz-wire: fuzz-hmac
-	$(FUZZ) -I .build/fuzz/modules $(FUZZ_C) -module-name DNSWire -wmo -emit-module \
-	    -emit-module-path .build/fuzz/modules/DNSWire.swiftmodule -c -o .build/fuzz/modules/DNSWire.o \
-	    Sources/Platform/DNSWire/*.swift
+	for module in DNSWire TSIG; do \
+	    $(FUZZ) -I .build/fuzz/modules $(FUZZ_C) -module-name $$module -wmo -emit-module \
+	        -emit-module-path .build/fuzz/modules/$$module.swiftmodule \
+	        -c -o .build/fuzz/modules/$$module.o Sources/Platform/$$module/*.swift || exit 1; \
+	done
 
-FUZZ_NAMESERVER = $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) DNSWire Threads ZoneFiles Nameserver Memory hmac) \
+FUZZ_NAMESERVER = $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) DNSWire TSIG Threads ZoneFiles Nameserver Memory hmac) \
     -lldns -lcrypto
 
 .PHONY: fuzz-nameserver
@@ -94,11 +96,11 @@ fuzz-reply: fuzz-wire fuzz-core
 	    -c -o .build/fuzz/modules/ForeignZones.o Sources/Publish/ForeignZones/*.swift
 	$(FUZZ) -I .build/fuzz/modules $(FUZZ_C) -module-name DynamicUpdate -o .build/fuzz/reply \
 	    Tests/Fuzz/ReplyFuzz.swift $(FUZZ_REPLY) \
-	    $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) DNSWire ForeignZones hmac) -lcrypto
+	    $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) DNSWire TSIG ForeignZones hmac) -lcrypto
 	.build/fuzz/reply $(FUZZ_RUN) -max_len=8192 .build/fuzz/replies Tests/Fuzz/Seeds/reply
 
 .PHONY: fuzz-stream
-fuzz-stream: fuzz-hmac
+fuzz-stream:
 	@mkdir -p .build/fuzz/streams
 	$(FUZZ) -o .build/fuzz/stream-framing Tests/Fuzz/StreamFramingFuzz.swift $(FUZZ_WIRE)
 	.build/fuzz/stream-framing $(FUZZ_RUN) -max_len=4096 .build/fuzz/streams Tests/Fuzz/Seeds/stream

@@ -1,6 +1,6 @@
-package import DNSWire
 package import Inventory
 import Records
+package import TSIG
 
 extension Configuration {
     /// Who may transfer zones from this host, and which secondaries get NOTIFY.

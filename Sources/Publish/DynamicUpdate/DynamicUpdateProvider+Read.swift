@@ -3,6 +3,7 @@ import ForeignZones
 package import Inventory
 package import Planning
 package import Records
+import TSIG
 import Threads
 
 extension DynamicUpdateProvider {

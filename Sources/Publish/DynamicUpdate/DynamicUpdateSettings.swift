@@ -1,6 +1,6 @@
-package import DNSWire
 package import Inventory
 package import ProviderDescriptors
+package import TSIG
 
 /// The settings for publishing to one DNS server by dynamic update (RFC 2136).
 package struct DynamicUpdateSettings: Equatable, Sendable {

@@ -1,8 +1,8 @@
-package import DNSWire
 package import HTTPClient
 package import Inventory
 import Records
 package import SettingsSchema
+package import TSIG
 
 /// What a provider may use to read its section: the rest of the configuration, its secrets, and
 /// the lists of problems and warnings.

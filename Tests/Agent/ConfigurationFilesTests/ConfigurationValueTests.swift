@@ -1,8 +1,8 @@
 import ConfigurationFiles
-import DNSWire
 import Documents
 import Inventory
 import SettingsSchema
+import TSIG
 import Testing
 
 @testable import AgentTestSupport

@@ -1,10 +1,10 @@
 import ConfigurationFiles
-import DNSWire
 import Documents
 import GuardedFiles
 import Inventory
 import NetBox
 import PowerDNS
+import TSIG
 import Testing
 
 @testable import AgentTestSupport

@@ -1,7 +1,6 @@
 import ClusterMembership
 import ClusterState
 import ConfigurationFiles
-import DNSWire
 import Documents
 import DynamicUpdate
 import HTTPClient
@@ -10,6 +9,7 @@ import Planning
 import PowerDNS
 import ProviderDescriptors
 import StateStorage
+import TSIG
 import Testing
 
 @testable import AgentTestSupport

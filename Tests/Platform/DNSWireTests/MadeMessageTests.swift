@@ -1,6 +1,7 @@
 import Testing
 
 @testable import DNSWire
+@testable import TSIG
 
 /// Messages that no server sends.
 @Suite struct MadeMessageTests {

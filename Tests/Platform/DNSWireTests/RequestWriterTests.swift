@@ -2,6 +2,7 @@ import TestSupport
 import Testing
 
 @testable import DNSWire
+@testable import TSIG
 
 /// Requests of pipam, compared with their format and with what other programs write.
 @Suite struct RequestWriterTests {

@@ -2,6 +2,7 @@ import TestSupport
 import Testing
 
 @testable import DNSWire
+@testable import TSIG
 
 /// Recorded answers of servers, and damaged ones.
 @Suite struct ServerMessageTests {

@@ -2,6 +2,7 @@ import TestSupport
 import Testing
 
 @testable import DNSWire
+@testable import TSIG
 
 /// Verifying the answers to signed requests (RFC 8945 sections 5.3 and 5.3.1).
 @Suite struct TSIGAnswersTests {

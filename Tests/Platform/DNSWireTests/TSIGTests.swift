@@ -1,4 +1,5 @@
 import DNSWire
+import TSIG
 import Testing
 
 /// Signatures of requests and answers (RFC 8945), compared with those of other programs.

@@ -1,7 +1,7 @@
-import DNSWire
 import Inventory
 import Planning
 import Records
+import TSIG
 import TestServers
 import TestSupport
 import Testing

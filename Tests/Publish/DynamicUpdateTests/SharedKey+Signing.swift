@@ -1,4 +1,4 @@
-import DNSWire
+import TSIG
 import TestServers
 
 extension SharedKey {

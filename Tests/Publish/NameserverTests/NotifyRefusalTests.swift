@@ -1,7 +1,7 @@
-import DNSWire
 import Inventory
 @testable import Nameserver
 import Records
+import TSIG
 import Testing
 import Zones
 

@@ -1,9 +1,9 @@
-import DNSWire
 import Foundation
 import Inventory
 import JSON
 import Nameserver
 import OpenSSL
+import TSIG
 import TestServers
 import Testing
 

@@ -3,6 +3,7 @@ import Glibc
 import Inventory
 import Nameserver
 import Records
+import TSIG
 import TestServers
 import TestSupport
 import Testing

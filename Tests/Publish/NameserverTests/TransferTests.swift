@@ -2,6 +2,7 @@ import DNSWire
 import Inventory
 import Nameserver
 import Records
+import TSIG
 import TestSupport
 import Testing
 import Zones

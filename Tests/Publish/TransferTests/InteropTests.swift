@@ -1,7 +1,7 @@
-import DNSWire
 import Foundation
 import Nameserver
 import Records
+import TSIG
 import TestServers
 import TestSupport
 import Testing

@@ -1,7 +1,7 @@
-import DNSWire
 import Inventory
 import Nameserver
 import OpenSSL
+import TSIG
 import TestServers
 import Testing
 import TestSupport

@@ -1,5 +1,5 @@
-import DNSWire
 import Foundation
+import TSIG
 import TestServers
 import Testing
 

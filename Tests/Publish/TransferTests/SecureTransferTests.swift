@@ -1,8 +1,8 @@
-import DNSWire
 import Foundation
 import Inventory
 import Nameserver
 import Records
+import TSIG
 import TestServers
 import TestSupport
 import Testing

@@ -1,9 +1,9 @@
-import DNSWire
 import HTTPClient
 import Inventory
 import ProviderCatalog
 import ProviderDescriptors
 import SettingsSchema
+import TSIG
 
 extension ConfigurationDecoder: ProviderDecoder {
     /// Lets each provider that is asked for read its section. Zones, mappings and the name server

@@ -1,7 +1,7 @@
-import DNSWire
 import Documents
 import Inventory
 import SettingsSchema
+import TSIG
 
 /// Decodes `[nameserver.transfer]`, `[nameserver.secondaries]` and `[nameserver.keys]`.
 extension ConfigurationDecoder {

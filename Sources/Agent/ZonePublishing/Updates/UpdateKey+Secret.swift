@@ -1,8 +1,8 @@
 package import ClusterState
-import DNSWire
 import Inventory
 import OpenSSL
 package import StateStorage
+import TSIG
 
 extension UpdateKey {
     /// The TSIG algorithm of all keys for dynamic updates.

@@ -4,6 +4,7 @@ import NIOCore
 import NIOPosix
 import Planning
 import Synchronization
+import TSIG
 
 /// A DNS client over TCP. Each call of `connected` has a connection of its own.
 struct DNSClient: Sendable {

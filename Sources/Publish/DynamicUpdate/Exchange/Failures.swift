@@ -2,6 +2,7 @@ import DNSWire
 import Inventory
 import Planning
 import Records
+import TSIG
 
 /// Turns failures of a server into errors that tell the operator what to do.
 struct Failures: Sendable {

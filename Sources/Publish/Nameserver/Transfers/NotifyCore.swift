@@ -1,7 +1,7 @@
-import DNSWire
 import Inventory
 import NIOCore
 import Records
+import TSIG
 import Threads
 import Zones
 

@@ -1,6 +1,7 @@
 import DNSWire
 import Inventory
 import Records
+import TSIG
 
 /// Encodes NOTIFY messages and parses their replies (RFC 1996).
 enum NotifyMessage {

@@ -1,4 +1,5 @@
 import DNSWire
+import TSIG
 
 /// A secondary's error response to a NOTIFY.
 package struct NotifyRefusal: Hashable, Sendable {

@@ -1,6 +1,6 @@
-import DNSWire
 import Inventory
 import NIOCore
+import TSIG
 import Threads
 
 /// An outgoing zone transfer, produced message by message as the client reads; there is never more

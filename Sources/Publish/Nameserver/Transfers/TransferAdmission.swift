@@ -1,8 +1,8 @@
-import DNSWire
 import Glibc
 import Inventory
 import NIOCore
 import Synchronization
+import TSIG
 
 /// The access control and concurrency limit of zone transfers, shared by all workers.
 final class TransferAdmission: Sendable {

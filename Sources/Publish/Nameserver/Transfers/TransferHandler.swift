@@ -1,6 +1,7 @@
 import DNSWire
 import Inventory
 import Records
+import TSIG
 import Threads
 import Zones
 

@@ -1,5 +1,5 @@
-package import DNSWire
 package import Inventory
+package import TSIG
 
 /// Who may transfer zones, and who is notified of their changes. By default nobody is: a zone lists
 /// everything that a network has.

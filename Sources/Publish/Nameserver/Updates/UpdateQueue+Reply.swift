@@ -1,5 +1,6 @@
 import DNSWire
 import Inventory
+import TSIG
 import Threads
 
 extension UpdateQueue {

@@ -2,6 +2,7 @@ package import DNSWire
 package import Inventory
 package import Records
 import Synchronization
+package import TSIG
 
 /// Queues dynamic updates with a valid TSIG signature, so that workers never wait for them. The
 /// consumer that applies the updates also supplies the keys.

@@ -1,8 +1,8 @@
 import ConfigurationFiles
-import DNSWire
 import Inventory
 import Nameserver
 import PipamAgent
+import TSIG
 import Testing
 
 @testable import AgentTestSupport

@@ -1,3 +1,4 @@
+import DNSWire
 import OpenSSL
 
 /// Signs the messages of one exchange: a request, and the message or messages that answer it, each

@@ -1,3 +1,5 @@
+import DNSWire
+
 /// A TSIG record as it is in a message (RFC 8945 section 4.2); the signature is not verified here.
 package struct TSIGRecord: Equatable, Sendable {
     static let timeOctets = 6
