@@ -114,7 +114,7 @@ let edges: [Target] = [
     module("Serve/ControlText", "Problems", "Control", "TerminalText"),
     module(
         "Serve/ResolverSetup", "Problems", "Control", "Inventory", "TerminalText", "Threads",
-        "Sockets", "CSystemCalls"),
+        "Sockets", "CSystemCalls", "DNSWire"),
     module(
         "Serve/ControlServing", "Control", "Inventory", "HTTPServer", "InternationalNames",
         "TerminalText", "COpenAPI", "CSystemCalls", "JSON", "URLEncoding", log, lifecycle,

@@ -59,6 +59,10 @@ package struct Flags: OptionSet, Sendable, BitwiseCopyable {
     @inlinable package static var authoritative: Flags { Flags(rawValue: 0x0400) }
     /// TC: the answer was cut short; the client asks again over TCP.
     @inlinable package static var truncated: Flags { Flags(rawValue: 0x0200) }
+    /// RD: a resolver is to ask other servers.
+    @inlinable package static var recursionDesired: Flags { Flags(rawValue: 0x0100) }
+    /// CD: a resolver is to return data that fails validation too (RFC 4035 section 3.2.2).
+    @inlinable package static var checkingDisabled: Flags { Flags(rawValue: 0x0010) }
 
     /// The kind of message, 0...15: 0 is a query (RFC 1035), 4 NOTIFY (RFC 1996), 5 UPDATE (RFC
     /// 2136).

@@ -35,9 +35,10 @@ package struct RequestWriter: Sendable {
 
     /// A request with a question and nothing else. `name` is in wire form.
     package init(
-        id: UInt16, opcode: Opcode = .query, name: [UInt8], type: UInt16, recordClass: UInt16 = 1
+        id: UInt16, opcode: Opcode = .query, flags: Flags = [], name: [UInt8], type: UInt16,
+        recordClass: UInt16 = 1
     ) {
-        header = Header(id: id, flags: Flags(rawValue: opcode.rawValue << 11))
+        header = Header(id: id, flags: flags.union(Flags(rawValue: opcode.rawValue << 11)))
         header.questionCount = 1
         octets = [UInt8](repeating: 0, count: Header.sizeOctets) + name
         append(type)
@@ -65,6 +66,17 @@ package struct RequestWriter: Sendable {
         case .changes: header.authorityCount += 1
         }
         writeHeader()
+    }
+
+    /// The message with an OPT record at its end.
+    package func octets(with edns: EDNS) -> [UInt8] {
+        var header = header
+        header.additionalCount += 1
+        var message = octets + repeatElement(0, count: EDNS.recordOctets)
+        var span = message.mutableSpan
+        header.write(to: &span)
+        edns.write(to: &span, at: octets.count, code: .noError)
+        return message
     }
 
     /// The octets that a record with this owner and data takes.

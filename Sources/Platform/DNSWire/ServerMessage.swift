@@ -48,6 +48,8 @@ package struct ServerMessage: Equatable, Sendable {
 
     /// The response code, with the upper eight bits of the OPT record if there is one.
     package private(set) var code: UInt16
+    /// The codes of the Extended DNS Errors (RFC 8914 section 4).
+    package private(set) var extendedErrors: [UInt16] = []
 
     /// The question of a request.
     package struct Question: Equatable, Sendable {
@@ -60,7 +62,10 @@ package struct ServerMessage: Equatable, Sendable {
     }
 
     /// Reads a whole message.
-    package init(_ message: Span<UInt8>) throws(Malformed) {
+    ///
+    /// - Parameter forDisplay: whether the records are only shown and judged, and never stored.
+    ///   Names in their data then keep their case, and octets after the last record are ignored.
+    package init(_ message: Span<UInt8>, forDisplay: Bool = false) throws(Malformed) {
         guard let header = Header(message), header.flags.contains(.response),
             header.questionCount <= 1
         else { throw Malformed(part: "the header", offset: 0) }
@@ -77,11 +82,11 @@ package struct ServerMessage: Equatable, Sendable {
         } else {
             question = nil
         }
-        try read(message, from: offset)
+        try read(message, from: offset, forDisplay: forDisplay)
     }
 
     private mutating func read(
-        _ message: Span<UInt8>, from start: Int
+        _ message: Span<UInt8>, from start: Int, forDisplay: Bool
     ) throws(Malformed) {
         let answerEnd = Int(header.answerCount)
         let authorityEnd = answerEnd + Int(header.authorityCount)
@@ -94,17 +99,32 @@ package struct ServerMessage: Equatable, Sendable {
             }
             if index >= authorityEnd {
                 if frame.type == RecordTypeNumber.tsig { signatureOffset = offset }
-                if frame.type == RecordTypeNumber.opt { code |= UInt16(frame.ttl >> 24) << 4 }
+                if frame.type == RecordTypeNumber.opt { readOptions(message, frame) }
             } else {
-                guard let record = WireRecord(message, at: offset, frame) else {
+                guard let record = WireRecord(message, at: offset, frame, keepsCase: forDisplay)
+                else {
                     throw Malformed(part: "record \(index)", offset: offset)
                 }
                 if index < answerEnd { answers.append(record) } else { authorities.append(record) }
             }
             offset = frame.end
         }
-        guard offset == message.count else {
+        guard offset == message.count || forDisplay else {
             throw Malformed(part: "what follows the last record", offset: offset)
+        }
+    }
+
+    /// Reads an OPT record, up to the first option that runs beyond its end.
+    private mutating func readOptions(_ message: Span<UInt8>, _ frame: Record) {
+        code |= UInt16(frame.ttl >> 24) << 4
+        var offset = frame.dataStart
+        while offset + 4 <= frame.end {
+            let option = message.number16(at: offset)
+            let data = offset + 4
+            offset = data + Int(message.number16(at: offset + 2))
+            if option == EDNSOptionNumber.extendedError, data + 2 <= offset, offset <= frame.end {
+                extendedErrors.append(message.number16(at: data))
+            }
         }
     }
 }
@@ -115,9 +135,9 @@ extension WireRecord {
         case octets(Int), name
     }
 
-    init?(_ message: Span<UInt8>, at offset: Int, _ frame: Record) {
+    init?(_ message: Span<UInt8>, at offset: Int, _ frame: Record, keepsCase: Bool = false) {
         guard let owner = WireName.read(from: message, at: offset),
-            let data = Self.data(of: frame, message)
+            let data = Self.data(of: frame, message, keepsCase: keepsCase)
         else { return nil }
         self.init(
             owner: owner.wire, type: frame.type, recordClass: frame.recordClass,
@@ -146,7 +166,8 @@ extension WireRecord {
 
     /// Copies a record's data, with its names decompressed. `nil` if the data does not fit its
     /// type, or if a name runs beyond the end of the data.
-    private static func data(of frame: Record, _ message: Span<UInt8>) -> [UInt8]? {
+    private static func data(of frame: Record, _ message: Span<UInt8>, keepsCase: Bool) -> [UInt8]?
+    {
         // Records of an update or of an error answer may have no data.
         guard frame.dataStart < frame.end, let parts = parts(of: frame.type) else {
             return (frame.dataStart..<frame.end).map { message[$0] }
@@ -160,7 +181,8 @@ extension WireRecord {
                 for index in offset..<offset + count { data.append(message[index]) }
                 offset += count
             case .name:
-                guard let name = WireName.read(from: message, at: offset), name.end <= frame.end
+                guard let name = WireName.read(from: message, at: offset, keepsCase: keepsCase),
+                    name.end <= frame.end
                 else { return nil }
                 data += name.wire
                 offset = name.end

@@ -10,7 +10,11 @@ enum WireName {
     /// message. `nil` if it runs beyond the end, has a label of another kind, is longer than 255
     /// octets, has more pointers than `maximumPointers`, or has one that does not point to an
     /// earlier place than all before it, which rules out loops.
-    static func read(from message: Span<UInt8>, at start: Int) -> (wire: [UInt8], end: Int)? {
+    ///
+    /// - Parameter keepsCase: whether A-Z stay as they are.
+    static func read(from message: Span<UInt8>, at start: Int, keepsCase: Bool = false) -> (
+        wire: [UInt8], end: Int
+    )? {
         var wire: [UInt8] = []
         var offset = start
         var earliest = start
@@ -29,7 +33,8 @@ enum WireName {
                 else { return nil }
                 wire.append(UInt8(length))
                 for index in offset + 1...offset + length {
-                    wire.append(QuestionName.lowercased(message[index]))
+                    let octet = message[index]
+                    wire.append(keepsCase ? octet : QuestionName.lowercased(octet))
                 }
                 offset += 1 + length
             case 0xC0...:

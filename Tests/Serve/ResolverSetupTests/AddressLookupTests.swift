@@ -26,6 +26,8 @@ import Testing
     @Test func questionsAreThoseOfDNS() {
         let question = DNSQuestion(name: "web1.lab.", type: .a).message(id: 0x1234)
         #expect(question?[12..<26] == Self.answer[12..<26])
+        #expect(question?[..<12] == [0x12, 0x34, 1, 0, 0, 1, 0, 0, 0, 0, 0, 1])
+        #expect(question?[26...] == [0, 0, 41, 4, 208, 0, 0, 0, 0, 0, 0])
         let long = String(repeating: "a", count: 64)
         #expect(DNSQuestion(name: long, type: .a).message(id: 1) == nil)
     }

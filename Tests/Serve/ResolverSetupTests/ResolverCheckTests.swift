@@ -62,6 +62,12 @@ import Testing
         #expect(DNSReply(octets, id: 8) == nil)
     }
 
+    @Test func aPointerKeepsItsCaseAndTrailingOctetsAreIgnored() throws {
+        let octets = try Self.message([("1.in-addr.arpa", .ptr, Self.name("NAS 1.lan"))])
+        let record = try #require(DNSReply(octets + [0, 0], id: 7)?.answers.first)
+        #expect(record.spelling == #"NAS\0321.lan"# && record.data == #"nas\0321.lan"#)
+    }
+
     /// A compression pointer to itself is refused, not followed forever.
     @Test func pointersInCirclesAreRefused() throws {
         var octets = try Self.message([Self.address])

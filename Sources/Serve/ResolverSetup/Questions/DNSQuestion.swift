@@ -1,3 +1,5 @@
+import DNSWire
+
 /// A query to a name server.
 struct DNSQuestion: Hashable, Sendable {
     /// Types of records, by their numbers (RFC 1035 section 3.2.2, RFC 3596).
@@ -25,25 +27,17 @@ struct DNSQuestion: Hashable, Sendable {
 
     /// The largest UDP answer that the query allows; it passes any network without fragmentation.
     static let payloadOctets: UInt16 = 1232
-    private static let maximumLabelOctets = 63
 
     /// The query as a message with this id, and with EDNS, so that the server can explain errors
     /// (RFC 8914); `nil` if the name is not valid.
     func message(id: UInt16) -> [UInt8]? {
-        let flags: UInt16 = 0x0100 | (isUnchecked ? 0x0010 : 0)
-        var octets = [id, flags, 1, 0, 0, 1].flatMap(Self.octets)
-        for label in name.split(separator: ".") {
-            guard label.utf8.count <= Self.maximumLabelOctets else { return nil }
-            octets.append(UInt8(label.utf8.count))
-            octets += label.utf8
-        }
-        octets.append(0)
-        octets += Self.octets(type.rawValue) + Self.octets(isChaos ? 3 : 1)
-        octets += [0] + [41, Self.payloadOctets, 0, 0, 0].flatMap(Self.octets)
-        return octets
-    }
-
-    private static func octets(_ number: UInt16) -> [UInt8] {
-        [UInt8(number >> 8), UInt8(truncatingIfNeeded: number)]
+        let labels = name.split(separator: ".").map(\.utf8)
+        guard labels.allSatisfy({ $0.count <= QuestionName.maximumLabelOctets }) else { return nil }
+        return RequestWriter(
+            id: id,
+            flags: isUnchecked ? [.recursionDesired, .checkingDisabled] : .recursionDesired,
+            name: labels.flatMap { [UInt8($0.count)] + $0 } + [0], type: type.rawValue,
+            recordClass: isChaos ? 3 : 1
+        ).octets(with: EDNS(payloadOctets: Self.payloadOctets, wantsSignatures: false))
     }
 }
