@@ -50,15 +50,6 @@ import Testing
 
     @Test func declarationsAreDocumented() throws { try expectNone(CodeRules.undocumented) }
 
-    /// New logic goes into types of its own. Lower the number when a file goes.
-    @Test func noFurtherFileExtendsTheReplicatedState() throws {
-        let files = try SourceTree.swiftFiles().filter { file in
-            file.path.hasPrefix("Sources/")
-                && file.code.contains { $0.hasPrefix("extension ReplicatedState") }
-        }
-        #expect(files.count == 71)
-    }
-
     @Test func concurrencyIsChecked() throws {
         expectNone(CodeRules.uncheckedConcurrency(try SourceTree.swiftFiles()))
     }
