@@ -74,7 +74,7 @@ enum SnapshotMeasure {
         var time: UInt64 = 1_700_000_000
         _ = try state.apply(Command(.found(cluster), atSeconds: time))
         _ = try state.apply(
-            Command(.configure(settings, ConfigureTerms(isApproved: true)), atSeconds: time))
+            Command(.configure(settings, ConfigureConditions(isApproved: true)), atSeconds: time))
         for start in stride(from: 0, to: guests, by: batch) {
             time += 1
             let reports = try (start..<start + batch).map { try report($0) }

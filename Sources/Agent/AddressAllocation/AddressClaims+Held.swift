@@ -71,12 +71,13 @@ extension AddressClaims {
         // As with a real claim, servers have no say in what the key or its guest has already.
         let isOwn = await stateStore.read { state in
             let own = state.claim(of: request.key, in: request.pool)?.scopedAddress
-            return state.isGuests(request) || own != nil && (request.namedAddress ?? own) == own
+            return state.asksForGuestsOwnAddress(request)
+                || own != nil && (request.explicitAddress ?? own) == own
         }
         let spared = isOwn ? [] : try await held(in: request.pool, entries())
         for part in await parts(of: request, sparing: spared) {
             let command = Command(.claim(part), atSeconds: seconds)
-            outcome = await stateStore.read { $0.trying(command).step.outcome }
+            outcome = await stateStore.read { $0.dryRun(command).step.outcome }
             if outcome.refusal == nil { break }
         }
         guard let excluded = outcome.refusal?.excludedAddress,
@@ -91,7 +92,7 @@ extension AddressClaims {
     func parts(
         of request: ClaimRequest, sparing held: [AddressRange]
     ) async -> [ClaimRequest] {
-        let parts = request.sparing(held)
+        let parts = request.excluding(held)
         let (remembers, former) = await stateStore.read { state in
             (
                 state.hasEndedClaims(in: request.pool),

@@ -34,7 +34,7 @@ extension AddressClaims {
     /// bring an entry back.
     package func allocationsKeptForUndo(of address: ScopedAddress) async -> Set<UInt64> {
         await stateStore.read { state in
-            let ending = state.endingAllocations(of: address)
+            let ending = state.allocationsBeingRemoved(of: address)
             return ending.isEmpty ? [] : ending.intersection(EntryRows(in: state).remembered)
         }
     }

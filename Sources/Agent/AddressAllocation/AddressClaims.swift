@@ -45,12 +45,12 @@ package struct AddressClaims: Sendable {
         var request = request
         // The server knows nothing of declared ranges, of SDN, nor of claims that have ended.
         let hasRanges = await stateStore.read { [request] state in
-            let known = state.networks.stated(request.pool)
-            return known.isSubnet || !known.network.ranges.isEmpty
+            let known = state.networks.configured(request.pool)
+            return known.isSDNSubnet || !known.network.ranges.isEmpty
                 || state.hasEndedClaims(in: request.pool)
         }
         let isWhole = await stateStore.read { [request] state in
-            state.innerNumbers(of: request.pool).isEmpty
+            state.nestedNetworkRanges(of: request.pool).isEmpty
         }
         let serverMayChoose = request.wantsNextFree && !hasRanges && isWhole
         for _ in 0..<Self.attempts {
@@ -147,7 +147,7 @@ package struct AddressClaims: Sendable {
             return Self.refused(
                 .subnetFull(.poolAround(request.pool, nested: subnet, server: giver.name)))
         }
-        let around = request.namedAddress.flatMap { named in
+        let around = request.explicitAddress.flatMap { named in
             subnets.last { $0.contains(named.address) }
         }
         return around.map { Self.refused(.held(.nestedSubnet($0, server: giver.name))) } ?? receipt
@@ -156,7 +156,7 @@ package struct AddressClaims: Sendable {
     /// A receipt for the claim that the key already has; `nil` if none fits the request.
     private func holding(_ request: ClaimRequest) async throws(ClaimFailure) -> Receipt? {
         let (held, isGuests) = await stateStore.read { state in
-            (state.claim(of: request.key, in: request.pool), state.isGuests(request))
+            (state.claim(of: request.key, in: request.pool), state.asksForGuestsOwnAddress(request))
         }
         guard let held else { return isGuests ? try await propose(request) : nil }
         if case .exactly(let address) = request.strategy, address != held.address {
@@ -185,7 +185,8 @@ package struct AddressClaims: Sendable {
         _ request: ClaimRequest, _ giver: any AddressServer
     ) async throws(ClaimFailure) -> Receipt? {
         let isHolding = await stateStore.read { state in
-            state.claim(of: request.key, in: request.pool) != nil || state.isGuests(request)
+            state.claim(of: request.key, in: request.pool) != nil
+                || state.asksForGuestsOwnAddress(request)
         }
         guard !isHolding, try await choosesFreeAddress(giver, in: request.pool) else { return nil }
         if let found = try await findOpen(request, giver) { return found }
@@ -200,7 +201,9 @@ package struct AddressClaims: Sendable {
     private func findOpen(
         _ request: ClaimRequest, _ giver: any AddressServer
     ) async throws(ClaimFailure) -> Receipt? {
-        let open = await stateStore.read { $0.openAllocations(of: request.key, in: request.pool) }
+        let open = await stateStore.read {
+            $0.pendingAllocations(of: request.key, in: request.pool)
+        }
         for allocation in open.filter({ $0.server == giver.name }).suffix(Self.maximumOpenLookups) {
             let found: AllocatedAddress?
             do throws(ProviderError) { found = try await giver.find(allocation.number) } catch {
@@ -292,7 +295,9 @@ package struct AddressClaims: Sendable {
     private func propose(_ request: ClaimRequest) async throws(ClaimFailure) -> Receipt {
         var refused: Receipt?
         for limit in Self.chosenRuns {
-            let decided = await stateStore.read { request.decided(in: $0, limit: limit) }
+            let decided = await stateStore.read {
+                request.withChosenAddresses(in: $0, limit: limit)
+            }
             if let refused, decided.chosen?.first == nil { return refused }
             let receipt = try await submit(.claim(decided))
             guard decided.chosen != nil, receipt.outcomes.first?.refusal?.reason == .subnetFull
@@ -306,7 +311,7 @@ package struct AddressClaims: Sendable {
     package func withdraw(_ claim: Claim) async throws(ClaimFailure) {
         _ = try await submit(
             .settleClaim(
-                ClaimSettlement(
+                ClaimAction(
                     .withdraw, pool: claim.pool, key: claim.key,
                     grantedAtIndex: claim.grantedAtIndex)))
     }
@@ -348,7 +353,7 @@ package struct AddressClaims: Sendable {
         let entries = servers.current ?? []
         guard !entries.contains(where: { $0.gives(in: pool) }) else { return nil }
         let declared = await stateStore.read {
-            $0.networks.stated(overlapping: pool).filter(\.isDeclared).map(\.network.prefix)
+            $0.networks.configured(overlapping: pool).filter(\.isDeclared).map(\.network.prefix)
         }
         for entry in entries {
             for part in entry.networks where pool.subnet.contains(part) && !declared.contains(part)
@@ -382,7 +387,7 @@ extension ClaimRequest {
             pool: claim.pool, key: claim.key, strategy: .outside([claim.address]),
             isOffer: claim.isOffer, followsGuest: claim.followsGuest)
         guest = claim.guest
-        maker = claim.maker
+        requestingUser = claim.requestingUser
     }
 }
 

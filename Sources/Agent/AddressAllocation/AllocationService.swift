@@ -185,7 +185,7 @@ extension AllocationService {
     /// The allocations to be removed, by server.
     private func idleAllocations() async -> [String: [Allocation]] {
         let seconds = clock()
-        let all = await stateStore.read { $0.idleAllocations(atSeconds: seconds, limit: .max) }
+        let all = await stateStore.read { $0.unclaimedAllocations(atSeconds: seconds, limit: .max) }
         return Dictionary(grouping: all.filter { !emptied.contains($0.number) }, by: \.server)
     }
 
@@ -194,7 +194,7 @@ extension AllocationService {
         guard !emptied.isEmpty else { return }
         let (ending, remembered) = await stateStore.read { [emptied] state in
             (
-                emptied.filter { state.allocation($0)?.isEnding == true },
+                emptied.filter { state.allocation($0)?.isBeingRemoved == true },
                 EntryRows(in: state).remembered
             )
         }
@@ -209,7 +209,7 @@ extension AllocationService {
     private func remember(_ kept: KeptAddress, of row: Allocation, at server: any AddressServer)
         async
     {
-        let claim = await stateStore.read { $0.claimed(by: [row]) }
+        let claim = await stateStore.read { $0.claimedAddresses(for: [row]) }
         // Without this, the row is known by its description alone.
         guard let claim = claim.first, let rows = try? await server.unmarkedRows(at: claim) else {
             return
@@ -224,11 +224,11 @@ extension AllocationService {
         _ due: [Allocation], at server: any AddressServer, under term: UInt64
     ) async throws(ProviderError) -> Bool {
         let name = server.name
-        let open = due.filter { !$0.isEnding }.map(\.number)
+        let open = due.filter { !$0.isBeingRemoved }.map(\.number)
         // After this command, no claim can use these allocations any more.
         if !open.isEmpty { try await propose(.end(open), under: term) }
         let ending = await stateStore.read { state in
-            due.compactMap { state.allocation($0.number) }.filter(\.isEnding)
+            due.compactMap { state.allocation($0.number) }.filter(\.isBeingRemoved)
         }
         let hasFresh = ending.contains { backlogs[name]?.hasTried($0.number) != true }
         var gone: [Allocation] = []

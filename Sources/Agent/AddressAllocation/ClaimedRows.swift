@@ -65,7 +65,7 @@ package struct ClaimedRows: Sendable {
     package func review() async throws(ProviderError) -> Review {
         let all = await stateStore.read { state in
             let made = allocations(in: state)
-            return zip(state.claimed(by: made), made).map {
+            return zip(state.claimedAddresses(for: made), made).map {
                 (claim: $0, wanted: wanted(for: $1, in: state))
             }
         }
@@ -144,17 +144,19 @@ package struct ClaimedRows: Sendable {
 
     /// Lets the server record the names that it has looked up for the rows.
     func recordResolvedNames() async throws(ProviderError) {
-        let claims = await stateStore.read { $0.claimed(by: allocations(in: $0)) }
+        let claims = await stateStore.read { $0.claimedAddresses(for: allocations(in: $0)) }
         try await entry.server.recordResolvedNames(of: claims)
     }
 
     /// The allocations for which the server should have a row.
     private func allocations(in state: ReplicatedState) -> [Allocation] {
-        state.allocations.filter { $0.server == entry.name && !$0.isEnding && $0.made != nil }
+        state.allocations.filter {
+            $0.server == entry.name && !$0.isBeingRemoved && $0.created != nil
+        }
     }
 
     private func isAllocated(_ row: Wanted) async -> Bool {
-        await stateStore.read { $0.allocation(row.label.number)?.isEnding == false }
+        await stateStore.read { $0.allocation(row.label.number)?.isBeingRemoved == false }
     }
 
     /// The row that the server should have for an allocation. `nil` if the address is free, has
@@ -164,7 +166,7 @@ package struct ClaimedRows: Sendable {
             return nil
         }
         let claim = state.claim(on: address)
-        let own = state.ownEntry(at: address)
+        let own = state.manualEntry(at: address)
         let pool = claim?.pool ?? allocation.pool
         guard claim != nil || own != nil, entry.gives(in: pool) else { return nil }
         return Wanted(
@@ -203,7 +205,7 @@ extension StateStore {
     package nonisolated var claimLookup: ClaimedAddresses.Lookup {
         { numbers in
             await self.read { state in
-                ClaimedAddresses(state.claimed(by: numbers.compactMap(state.allocation)))
+                ClaimedAddresses(state.claimedAddresses(for: numbers.compactMap(state.allocation)))
             }
         }
     }

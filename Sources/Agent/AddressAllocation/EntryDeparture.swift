@@ -4,9 +4,9 @@ import Inventory
 /// An entry that an edit has removed, or moved to another address.
 struct EntryDeparture: Sendable {
     /// The entry before the edit.
-    let entry: OwnEntry
+    let entry: ManualEntry
     /// The entry at its new address; `nil` if it was removed.
-    let moved: OwnEntry?
+    let moved: ManualEntry?
     /// When the edit was made, in seconds since 1970.
     let seconds: UInt64
     /// The order of the edit's revision.
@@ -20,10 +20,10 @@ struct EntryDeparture: Sendable {
 
     /// The departures in one revision, whether or not it was undone.
     static func all(in revision: Revision) -> [EntryDeparture] {
-        var changes: [(from: OwnEntry?, to: OwnEntry?)] = []
+        var changes: [(from: ManualEntry?, to: ManualEntry?)] = []
         for case .entry(_, let from, let to) in revision.steps { changes.append((from, to)) }
         guard changes.contains(where: { $0.from != nil }) else { return [] }
-        var arrivals: [Trait: OwnEntry] = [:]
+        var arrivals: [Trait: ManualEntry] = [:]
         for case (let from, let to?) in changes {
             for trait in traits(of: to) where !traits(of: from).contains(trait) {
                 arrivals[trait] = to
@@ -42,7 +42,7 @@ struct EntryDeparture: Sendable {
         }
     }
 
-    private static func traits(of entry: OwnEntry?) -> [Trait] {
+    private static func traits(of entry: ManualEntry?) -> [Trait] {
         guard let entry else { return [] }
         let family = entry.address.address.family
         return [entry.name.map { .name($0, family) }, entry.mac.map { .mac($0, family) }]

@@ -11,7 +11,7 @@ import Planning
 struct EntryRows: Sendable {
     /// An entry that has to get a row.
     struct Due: Sendable {
-        let entry: OwnEntry
+        let entry: ManualEntry
         /// What its new allocation has until the server has a row for it; see `FormerRow`.
         let row: AllocatedAddress
         /// The networks of its former rows.
@@ -23,9 +23,9 @@ struct EntryRows: Sendable {
     /// The time in which an address has an entry. It outlasts edits in place; `undo` resumes it.
     struct Stay: Hashable {
         /// The entry without what can be edited, which leaves its address and when it got that.
-        let bare: OwnEntry
+        let bare: ManualEntry
 
-        init(_ entry: OwnEntry) {
+        init(_ entry: ManualEntry) {
             var entry = entry
             entry.name = nil
             entry.aliases = []
@@ -66,11 +66,11 @@ struct EntryRows: Sendable {
             }
         }
         for (stay, former) in rows where !state.isAllocated(stay.bare.address) {
-            guard let entry = state.ownEntry(at: stay.bare.address), Stay(entry) == stay else {
+            guard let entry = state.manualEntry(at: stay.bare.address), Stay(entry) == stay else {
                 continue
             }
             remembered.formUnion(former.map(\.number))
-            let pools = state.networks.stated(around: entry.address).map(\.network.pool)
+            let pools = state.networks.configured(around: entry.address).map(\.network.pool)
             let object = FormerRow.object(
                 after: former.filter { $0.scopedAddress == entry.address })
             let row = AllocatedAddress(object: object, address: entry.address.address)
@@ -91,7 +91,8 @@ struct EntryRows: Sendable {
             $0.seconds > allocation.sinceSeconds || allocation.key.mayBe(of: $0.entry)
         }
         let isInUse = allocation.scopedAddress.map {
-            !allocation.isEnding && (state.ownEntry(at: $0) != nil || state.claim(on: $0) != nil)
+            !allocation.isBeingRemoved
+                && (state.manualEntry(at: $0) != nil || state.claim(on: $0) != nil)
         }
         return certain ?? (isInUse == true ? nil : later.first)
     }
@@ -131,18 +132,18 @@ extension EntryRows.Due {
 
 extension ClaimKey {
     /// The key by which the server describes an entry's row, in the form of `address add`.
-    fileprivate init(of entry: OwnEntry, number: UInt32) {
+    fileprivate init(of entry: ManualEntry, number: UInt32) {
         self = .token("new entry \(number)" + (entry.shortName.map { " (\($0))" } ?? ""))
     }
 
     /// Whether the key has the entry's name, or the entry has none.
-    func mayBe(of entry: OwnEntry) -> Bool {
+    func mayBe(of entry: ManualEntry) -> Bool {
         let named = "\(self)".lowercased().drop { $0 != "(" }.dropFirst()
         return entry.shortName.map { $0 == named.prefix { $0 != "." && $0 != ")" } } ?? true
     }
 }
 
-extension OwnEntry {
+extension ManualEntry {
     /// The first label of its name, as far as a key has room for it.
     fileprivate var shortName: String? {
         name?.labels.first.map { String(decoding: $0.prefix(24), as: UTF8.self).lowercased() }

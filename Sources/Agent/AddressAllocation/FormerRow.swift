@@ -11,11 +11,12 @@ struct FormerRow: Sendable {
     /// The server's id of the row; `nil` if the entry came back under a version before 0.9.0.
     private let object: String?
     /// The entry as it is, and as the revisions show it at this address.
-    private let entries: [OwnEntry]
+    private let entries: [ManualEntry]
 
     /// Returns `nil` if the allocation has had a row of its own, whose mark a person has emptied.
-    init?(of entry: OwnEntry, _ allocation: Allocation, in state: ReplicatedState) {
-        guard let made = allocation.made?.object, made.isEmpty || made.hasPrefix(Self.prefix) else {
+    init?(of entry: ManualEntry, _ allocation: Allocation, in state: ReplicatedState) {
+        guard let made = allocation.created?.object, made.isEmpty || made.hasPrefix(Self.prefix)
+        else {
             return nil
         }
         object = made.isEmpty ? nil : String(made.trimmingPrefix(Self.prefix))
@@ -31,7 +32,7 @@ struct FormerRow: Sendable {
     /// The object for a new allocation, from the entry's earlier ones at the same address.
     static func object(after earlier: [Allocation]) -> String {
         let ids = earlier.compactMap { allocation in
-            allocation.made.map { (allocation.sinceSeconds, $0.object.trimmingPrefix(prefix)) }
+            allocation.created.map { (allocation.sinceSeconds, $0.object.trimmingPrefix(prefix)) }
         }.filter { !$0.1.isEmpty }
         // Servers count their ids up.
         let latest = ids.max { ($0.0, $0.1.count, $0.1) < ($1.0, $1.1.count, $1.1) }

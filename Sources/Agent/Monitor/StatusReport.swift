@@ -62,7 +62,7 @@ package struct StatusReport: Sendable {
                 return false
             }
             return await survey.store.read { state in
-                state.resolvers.all.isEmpty && !state.resolvers.isStepDismissed
+                state.resolvers.all.isEmpty && !state.resolvers.isReminderDismissed
                     && state.settings.providers.isEmpty
             }
         }

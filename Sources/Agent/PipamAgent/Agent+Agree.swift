@@ -67,7 +67,7 @@ extension Agent {
         for command in applied.commands {
             logger.log(command.changes)
             signing.results.count(command.body)
-            if command.body.bringsMarks { marks.send() }
+            if command.body.adoptsOwnershipMarks { marks.send() }
             if command.body.mayEndClaims { claimsEnded.send() }
         }
         // A host that catches up by a snapshot does not see the restore in it.

@@ -17,12 +17,12 @@ extension HostProvisioning {
     /// The networks offered to Foreman: the declared ones, those in this host's `[smart_proxy]`,
     /// and any that has a group. If `[smart_proxy]` lists none, those of mappings are included too.
     package func networks() async -> [HostNetwork] {
-        var file = NetworkFile()
+        var file = LocalNetworkSettings()
         file.foreman = configured
         return await stateStore.read { [file] state in
-            let served = NetworkResolver(state, file: file).stated().filter {
+            let served = NetworkResolver(state, file: file).configured().filter {
                 $0.isDeclared || $0.network.group != nil
-                    || file.foreman.isEmpty && ($0.isNamedAsWhole || $0.source == .mapping)
+                    || file.foreman.isEmpty && ($0.hasOwnDomain || $0.source == .mapping)
                         && $0.network.prefix.prefixLength >= 16
             }
             // Foreman names a network by its prefix alone.
@@ -41,7 +41,7 @@ extension HostProvisioning {
             subnets.filter { $0.pool == state.pool(meantBy: $0.pool.subnet) }.map { subnet in
                 var network =
                     own.first { $0.pool == subnet.pool }
-                    ?? HostNetwork(state.networks.stated(subnet.pool).network)
+                    ?? HostNetwork(state.networks.configured(subnet.pool).network)
                 network.group = subnet.group
                 if network.description.isEmpty { network.description = subnet.summary }
                 return network
@@ -55,7 +55,9 @@ extension HostProvisioning {
         let key: ClaimKey =
             request.mac.map { .mac($0) } ?? .token("offer \(UInt64.random(in: .min ... .max))")
         let pool = request.network.pool
-        let hasRanges = await stateStore.read { !$0.networks.stated(pool).network.ranges.isEmpty }
+        let hasRanges = await stateStore.read {
+            !$0.networks.configured(pool).network.ranges.isEmpty
+        }
         guard let range = request.range else { return nil }
         let excluded = await excluded(for: request)
         let receipt = try await withClaims { () throws(ClaimFailure) in
@@ -112,7 +114,8 @@ extension HostProvisioning {
         do throws(ProvisioningError) {
             try await step()
         } catch {
-            _ = try await submit(.freeAddress(ReservationEnd(.key(wanted.key), in: wanted.pool)))
+            _ = try await submit(
+                .freeAddress(ReservationRemoval(.key(wanted.key), in: wanted.pool)))
             throw error
         }
     }
@@ -183,7 +186,7 @@ extension HostProvisioning {
         return await stateStore.read { state in
             // The guest that took an offer is the host that Foreman is making.
             guard !state.isOffered(scoped),
-                let use = state.addressTable.occupant(of: scoped), let id = use.guest,
+                let use = state.addressTable.answeringGuest(of: scoped), let id = use.guest,
                 let mac = use.interface?.mac
             else { return [] }
             let claim = state.zones.hostClaims(of: id).first { $0.address == address }
@@ -224,10 +227,10 @@ extension HostProvisioning {
     package func free(
         _ subject: HostReservation.Subject, in network: HostNetwork, for requester: String
     ) async throws(ProvisioningError) {
-        let end: ReservationEnd =
+        let end: ReservationRemoval =
             switch subject {
-            case .mac(let mac): ReservationEnd(.key(.mac(mac)), in: network.pool)
-            case .address(let address): ReservationEnd(.address(address), in: network.pool)
+            case .mac(let mac): ReservationRemoval(.key(.mac(mac)), in: network.pool)
+            case .address(let address): ReservationRemoval(.address(address), in: network.pool)
             }
         let outcome = try await submit(.freeAddress(try await renewable(end, in: network)))
         if let refusal = outcome.refusal { throw Self.error(refusal) }
@@ -251,7 +254,7 @@ extension HostProvisioning {
             let recent = state.reservations(of: scoped).filter { $0.sinceSeconds >= since }
             let own = Set(recent.compactMap(\.key.mac))
             return lease.map { !own.contains($0.mac) } ?? false
-                || state.addressTable.objection(to: scoped, for: .foreman(own)) != nil
+                || state.addressTable.blockingUse(of: scoped, for: .foreman(own)) != nil
         }
     }
 
@@ -272,7 +275,7 @@ extension HostProvisioning {
     package func unregister(
         _ address: IPAddress, in network: HostNetwork, for requester: String
     ) async throws(ProvisioningError) {
-        let end = ReservationEnd(.key(Self.claimKey(of: address)), in: network.pool)
+        let end = ReservationRemoval(.key(Self.claimKey(of: address)), in: network.pool)
         let outcome = try await submit(.freeAddress(end))
         if let refusal = outcome.refusal { throw Self.error(refusal) }
     }

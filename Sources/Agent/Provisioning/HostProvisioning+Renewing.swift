@@ -15,8 +15,8 @@ extension HostProvisioning {
 
     /// The request that ends reservations so that their MAC addresses can get them back.
     func renewable(
-        _ end: ReservationEnd, in network: HostNetwork
-    ) async throws(ProvisioningError) -> ReservationEnd {
+        _ end: ReservationRemoval, in network: HostNetwork
+    ) async throws(ProvisioningError) -> ReservationRemoval {
         let address = try await read { $0.reservations(endedBy: end).first?.address }
         guard let address else { return end }
         // A host can be deleted while a server is down. Every row then counts as a new one.
@@ -24,12 +24,13 @@ extension HostProvisioning {
             (try? await claims.rows(holding: address, in: end.pool, onceFreed: true)) ?? []
         }
         let holders = (rows ?? []) + (isRouter(address, in: network) ? [Self.router] : [])
-        return ReservationEnd(end.subject, in: end.pool, outsideHolders: OutsideHolders(holders))
+        return ReservationRemoval(
+            end.subject, in: end.pool, outsideHolders: OutsideHolders(holders))
     }
 
     /// Whether the address was a router's when the reservation ended.
     func wasRouter(_ ended: EndedReservation?) -> Bool {
-        ended?.outsideHolders.include([Self.router]) ?? false
+        ended?.outsideHolders.containsAll([Self.router]) ?? false
     }
 
     /// Makes a reservation that has just ended again, unless its address has a new holder.
@@ -73,7 +74,7 @@ extension HostProvisioning {
         -> Bool
     {
         await stateStore.wait(within: serverTimeout) {
-            $0.endingAllocations(of: address).isSubset(of: kept)
+            $0.allocationsBeingRemoved(of: address).isSubset(of: kept)
         }
     }
 
@@ -84,7 +85,7 @@ extension HostProvisioning {
         let rows = try await withClaims { () throws(ClaimFailure) in
             try await claims.rows(holding: wanted.address, in: wanted.pool)
         }
-        guard ended.outsideHolders.include(rows) else { throw .takenAtServer(wanted.address) }
+        guard ended.outsideHolders.containsAll(rows) else { throw .takenAtServer(wanted.address) }
         return rows
     }
 }

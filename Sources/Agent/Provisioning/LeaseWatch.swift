@@ -85,7 +85,7 @@ package struct LeaseWatch: Service {
             guard held.expiresAtSeconds != nil, !isLeased else { return nil }
         }
         let ends = min(
-            lease.endsSeconds ?? .max, now + ClaimRequest.lifeLimitSeconds)
+            lease.endsSeconds ?? .max, now + ClaimRequest.maxLifetimeSeconds)
         if let claim = state.claim(on: scoped) {
             // Renewed after half of the remaining time, since each renewal is a log entry.
             guard claim.key == .mac(lease.mac), let expiry = claim.expiresAtSeconds, expiry > now,
@@ -97,7 +97,7 @@ package struct LeaseWatch: Service {
             pool: pool, key: .mac(lease.mac), strategy: .exactly(lease.address),
             lifeSeconds: ends - now)
         // What the table keeps from claims anyway would be refused again and again.
-        return state.objection(to: lease.address, for: request) == nil ? request : nil
+        return state.refusal(of: lease.address, for: request) == nil ? request : nil
     }
 }
 

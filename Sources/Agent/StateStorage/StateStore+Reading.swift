@@ -69,7 +69,7 @@ extension StateStore {
     /// earlier than the time in the replicated state. After a power cut, a clock may be years
     /// behind until NTP sets it.
     package func plausibleSeconds() -> UInt64 {
-        max(WallClock.nowSeconds(), state.advancedSeconds)
+        max(WallClock.nowSeconds(), state.leaderClockSeconds)
     }
 
     /// Why this node can change nothing, whatever the others do; `nil` if there is no such reason.

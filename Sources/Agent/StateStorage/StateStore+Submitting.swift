@@ -43,7 +43,7 @@ extension StateStore {
     /// Returns a receipt that refuses all commands if any of them needs a higher feature level than
     /// the cluster has; `nil` otherwise.
     private func refusal(of bodies: [Command.Body]) async throws(StateStoreError) -> Receipt? {
-        if !bodies.allSatisfy(\.passesPause) { try await awaitUpgrade() }
+        if !bodies.allSatisfy(\.isAllowedWhilePaused) { try await awaitUpgrade() }
         // What ends a pause is as old as the first level.
         guard let needed = bodies.map(\.level).max(), needed > max(state.level, Level.v080) else {
             return nil
@@ -108,7 +108,7 @@ extension StateStore {
     private func applyToCopy(_ commands: [Command]) -> Receipt {
         var outcomes: [Outcome] = []
         for command in commands {
-            let trial = state.trying(command)
+            let trial = state.dryRun(command)
             state = trial.state
             outcomes.append(trial.step.outcome)
         }

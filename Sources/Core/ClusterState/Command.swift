@@ -12,7 +12,7 @@ package struct Command: Hashable, Sendable {
         case found(ClusterID, founder: Member? = nil)
         /// Replace the settings. If published names would go, the new settings wait for a person's
         /// approval, unless the terms say that there is one.
-        case configure(ClusterSettings, ConfigureTerms = ConfigureTerms())
+        case configure(ClusterSettings, ConfigureConditions = ConfigureConditions())
         /// Put the pending settings of this version in force, or drop them.
         case settleSettings(version: UInt64, isApproved: Bool)
         /// Store reports about guests.
@@ -53,7 +53,7 @@ package struct Command: Hashable, Sendable {
         /// Claim an IP address for a claim key.
         case claim(ClaimRequest)
         /// Confirm or release an address claim.
-        case settleClaim(ClaimSettlement)
+        case settleClaim(ClaimAction)
         /// Put or remove static record sets.
         case editRecords(RecordEdit)
         /// Store a part of an import under this number, for the `importZone` that names it.
@@ -63,9 +63,9 @@ package struct Command: Hashable, Sendable {
         /// Remove the static record sets of a zone, and the zone itself if it is static.
         case removeZone(ZoneRemoval)
         /// Undo what the last import, addition or removal of a zone did.
-        case reverseZone(ZoneReversal)
+        case reverseZone(ZoneUndo)
         /// Sign a zone, or change its policy or keys.
-        case signZone(SigningOrder)
+        case signZone(SigningRequest)
         /// Publish record sets of a signed zone with the signatures that the leader made.
         case publishZone(ZonePublication)
         /// Stop signing a zone. `base` is the version of its policy and keys that the caller saw.
@@ -79,7 +79,7 @@ package struct Command: Hashable, Sendable {
         /// These guests were found missing or different at an IPAM server.
         case markGuestsPending(server: String, [GuestID])
         /// Record the outcome of a plan for an IPAM server.
-        case recordGuests(GuestWriteReport)
+        case recordGuests(IPAMWriteReport)
         /// Store the links of a host.
         case reportLinks(HostLinks)
         /// Record devices that are no guests.
@@ -100,7 +100,7 @@ package struct Command: Hashable, Sendable {
         case turnClockBack
         /// Store the ownership marks of records for a provider that cannot store them itself.
         /// Proposed before the records that they mark are written.
-        case keepMarks(provider: String, [KeptMark])
+        case keepMarks(provider: String, [StoredMark])
         /// Forget a provider that the settings no longer name and that has nothing of ours left.
         case forgetProvider(String)
         /// Make a record for a host that is being provisioned, or remove such records.
@@ -109,7 +109,7 @@ package struct Command: Hashable, Sendable {
         /// not confirmed counts as the host's.
         case reserveAddress(Reservation, acceptsOffer: Bool = false)
         /// End reservations.
-        case freeAddress(ReservationEnd)
+        case freeAddress(ReservationRemoval)
         /// Record a step of making an address at an IPAM server for a claim.
         case allocate(AllocationStep)
         /// Add, change or remove a network. If published names would go, it waits like settings.
@@ -117,7 +117,7 @@ package struct Command: Hashable, Sendable {
         /// Set a guest's names and addresses, change entries, or undo a change.
         case edit(Edit)
         /// Change a key for dynamic updates, or carry out such an update.
-        case keyed(KeyedChange)
+        case keyed(UpdateKeyChange)
     }
 
     /// When it was proposed, in seconds since 1970.
@@ -151,11 +151,11 @@ package enum ClusterStateError: Error, Hashable, Sendable, CustomStringConvertib
     /// The bytes are no valid message.
     case damaged(what: String)
     /// A field has a value that is not valid; `field` names it.
-    case meaningless(field: String)
+    case invalidValue(field: String)
     /// A command that this version does not know.
     case unknownCommand
     /// An entry of the log that was applied already.
-    case misplaced(index: UInt64, after: UInt64)
+    case outOfOrder(index: UInt64, after: UInt64)
     /// A field that this version does not know.
     case unknownField(what: String)
     /// Rules that this version does not have.
@@ -167,18 +167,18 @@ package enum ClusterStateError: Error, Hashable, Sendable, CustomStringConvertib
     package var isOfLaterVersion: Bool {
         switch self {
         case .unknownCommand, .unknownField, .levelTooHigh: true
-        case .damaged, .meaningless, .misplaced, .refused: false
+        case .damaged, .invalidValue, .outOfOrder, .refused: false
         }
     }
 
     package var description: String {
         switch self {
         case .damaged(let what): "\(what) is damaged"
-        case .meaningless(let field): "field \(field) has a value without meaning"
+        case .invalidValue(let field): "field \(field) has a value without meaning"
         case .unknownCommand: "a command of a later version; upgrade this node"
         case .unknownField(let what):
             "\(what) has a field of a later version; upgrade this node"
-        case .misplaced(let index, let last):
+        case .outOfOrder(let index, let last):
             "entry \(index) of the log came after entry \(last)"
         case .levelTooHigh(let level, let supported):
             "the cluster is at level \(level), this version knows \(supported); upgrade this node"

@@ -3,10 +3,10 @@ package import Zones
 
 extension ReplicatedState {
     /// Throws if the command raises the level above those that this program knows. Changes nothing.
-    func check(_ command: Command) throws(ClusterStateError) {
+    func checkLevel(_ command: Command) throws(ClusterStateError) {
         let wanted: UInt32? =
             switch command.body {
-            case .raiseLevel(let level): objection(toLevel: level) == nil ? level : nil
+            case .raiseLevel(let level): refusal(ofLevel: level) == nil ? level : nil
             case .found(_, let founder): cluster == nil ? founder?.level : nil
             default: nil
             }
@@ -19,46 +19,46 @@ extension ReplicatedState {
     /// - Parameter node: who proposed it; `nil` outside a log.
     package mutating func execute(_ command: Command, by node: NodeID?) -> CommandResult {
         defer {
-            settleAddresses()
-            settleCededNames()
-            markPendingForChoosers(after: command.body)
+            processChangedAddresses()
+            updateReassignedNames()
+            markPendingForFilteredViews(after: command.body)
         }
         lastSteps = []
-        var steps = steps(of: command.body)
-        let before = RepeatableEffect(of: command.body, in: self)
+        var steps = undoableSteps(of: command.body)
+        let before = IdempotentEffect(of: command.body, in: self)
         let result = perform(command, by: node)
-        if rules.knowsOwnCopies { transferVerdicts.follow(result.changes, among: zones) }
-        if let before, before == RepeatableEffect(of: command.body, in: self) { return result }
+        if rules.knowsOwnCopies { transferVerdicts.trackZoneChanges(result.changes, among: zones) }
+        if let before, before == IdempotentEffect(of: command.body, in: self) { return result }
         if case .editRecords(let edit) = command.body, !edit.isImport { steps += lastSteps }
-        if result.outcome.refusal == nil { keepRevision(of: steps, command) }
+        if result.outcome.refusal == nil { recordRevision(of: steps, command) }
         return result
     }
 
     /// Checks that the proposer may issue the command, then dispatches it to its handler.
     private mutating func perform(_ command: Command, by node: NodeID?) -> CommandResult {
-        if let refusal = objection(to: command, by: node) { return (.refused(refusal), []) }
+        if let refusal = refusal(of: command, by: node) { return (.refused(refusal), []) }
         leaderTerm = max(leaderTerm, command.term ?? 0)
         switch command.body {
         case .configure(let settings, let terms): return configure(settings, terms)
         case .settleSettings(let version, let isApproved):
-            return settleSettings(version: version, isApproved: isApproved)
+            return resolvePendingSettings(version: version, isApproved: isApproved)
         case .changeNetwork(let change): return apply([change])
         case .edit(let edit): return apply(edit, of: command, by: node)
         case .reportHosts(let reported):
-            hosts = merged(reported)
+            hosts = mergedHosts(reported)
             forgetLinksOfFormerHosts()
             return (.done, rederive())
         case .advance:
-            if node != nil { advance(to: command.timeSeconds) }
+            if node != nil { advanceLeaderClock(to: command.timeSeconds) }
             // The end of a zone gets a command of its own: the brake lets an operator's change
             // pass, and whatever changes with it. The rest is still due, and follows with the next
             // command.
-            if let end = nextZoneEnd, end.seconds <= advancedSeconds {
+            if let end = nextZoneExpiry, end.seconds <= leaderClockSeconds {
                 expiredClaims = []
                 expireDevices()
-                return endZone(end.apex)
+                return expireZone(end.apex)
             }
-            expireParts()
+            removeExpired()
             return (.done, commitZones())
         case .raiseLevel(let level): return (.done, raiseLevel(to: level))
         case .releaseBrake(.zones):
@@ -76,25 +76,26 @@ extension ReplicatedState {
         case .adopt(let step): return apply(step)
         case .turnClockBack: return (.done, turnClockBack(to: command.timeSeconds))
         default:
-            let outcome = changeParts(command, by: node)
+            let outcome = performWithoutZoneRebuild(command, by: node)
             return (outcome, commitZones())
         }
     }
 
     /// Carries out the commands that do not change the settings of zones.
-    private mutating func changeParts(_ command: Command, by node: NodeID?) -> Outcome {
+    private mutating func performWithoutZoneRebuild(_ command: Command, by node: NodeID?) -> Outcome
+    {
         switch command.body {
         case .found(let id, let founder):
             guard cluster == nil else { return .done }
             cluster = id
-            found(founder, atSeconds: command.timeSeconds)
+            foundCluster(founder, atSeconds: command.timeSeconds)
         case .reportGuests(let reports): return apply(reports, command, by: node)
         case .reportGone(let ids): return apply(gone: ids, command, by: node)
         case .recordWrites(let report): apply(report)
         case .markPending(let provider, let keys): markPending(keys, to: provider)
         case .approve(let provider, let zone): approve(zone, at: provider)
         case .releaseBrake(.provider(let provider, let zone)):
-            clearWindow(of: zone, at: provider)
+            resetBrakeWindow(of: zone, at: provider)
         case .pausePublishing(let isPaused): pausePublishing(isPaused)
         case .reportSDN(let publishing): sdnPublishing = publishing
         case .changeSDN(let change): apply(change)
@@ -107,7 +108,7 @@ extension ReplicatedState {
         case .stageRecords(let number, let sets): return stage(sets, as: number)
         case .signZone(let order): return apply(order)
         case .settleTransfers(let verdicts, let isApproval):
-            transferVerdicts.settle(verdicts, isApproval: isApproval, among: zones)
+            transferVerdicts.merge(verdicts, isApproval: isApproval, among: zones)
         case .keepSecret(let offer): return keep(offer)
         case .shareSecret(let offer): return share(offer)
         case .markGuestsPending(let server, let ids): markPending(ids, to: server)
@@ -116,7 +117,7 @@ extension ReplicatedState {
         case .reportDevices(let report): record(report)
         case .reportResolver(let passed): resolvers.record(passed, among: zones)
         case .hideGuest(let hiding): return apply(hiding)
-        case .keepMarks(let provider, let marks): keep(marks, for: provider)
+        case .keepMarks(let provider, let marks): storeMarks(marks, for: provider)
         case .forgetProvider(let name):
             formerProviders[name] = nil
             awaitedProviders.remove(name)
@@ -139,8 +140,8 @@ extension ReplicatedState {
     package mutating func raiseLevel(to level: UInt32) -> [ZoneChange] {
         let former = rules
         self.level = level
-        settleHostDomain(under: settings)
-        keepAllPointers()
+        updateHostDomain(under: settings)
+        reserveClaimedPTRRecords()
         zones.dateKeyedSets(atSeconds: clockSeconds)
         let changes = rederive()
         if rules.knowsOwnCopies, !former.knowsOwnCopies {
@@ -150,7 +151,7 @@ extension ReplicatedState {
     }
 
     /// Starts a new cluster: sets its clock and feature level, and admits the founder, if any.
-    private mutating func found(_ founder: Member?, atSeconds seconds: UInt64) {
+    private mutating func foundCluster(_ founder: Member?, atSeconds seconds: UInt64) {
         advanceClockUnchecked(seconds)
         guard let founder else {
             // Outside a log there is no other member that might not know the level.
@@ -158,20 +159,20 @@ extension ReplicatedState {
             return
         }
         admitFounder(founder)
-        members[founder.node]?.heardSeconds = seconds
+        members[founder.node]?.lastProposalSeconds = seconds
         level = founder.level
     }
 
     /// Removes what has expired, except zones.
-    private mutating func expireParts() {
-        reviewGuests()
-        expiredClaims = claimTable.expire(atSeconds: advancedSeconds)
-        remember(ended: expiredClaims)
-        endedReservations.expire(atSeconds: advancedSeconds)
-        staticIndex.expire(atSeconds: advancedSeconds)
+    private mutating func removeExpired() {
+        processDueGuests()
+        expiredClaims = claimTable.expire(atSeconds: leaderClockSeconds)
+        recordEnded(claims: expiredClaims)
+        endedReservations.expire(atSeconds: leaderClockSeconds)
+        staticIndex.expire(atSeconds: leaderClockSeconds)
         expirePendingJoins()
         expireDevices()
-        expireBackupStage()
+        expireStagedBackup()
     }
 }
 
@@ -179,30 +180,30 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     /// Why a command is refused for its term, its proposer, its level or a pause, if it is.
-    package func objection(to command: Command, by node: NodeID?) -> Refusal? {
+    package func refusal(of command: Command, by node: NodeID?) -> Refusal? {
         if let term = command.term, term < leaderTerm { return .deposed(term: leaderTerm) }
-        if command.body.isLeaders, command.term == nil, node != nil, !members.isEmpty {
+        if command.body.isLeaderOnly, command.term == nil, node != nil, !members.isEmpty {
             return .notLeader
         }
-        if adoptionIndex != nil, !command.body.passesPause {
+        if adoptionIndex != nil, !command.body.isAllowedWhilePaused {
             return .levelUnsupported(.level(level))
         }
-        if case .raiseLevel(let level) = command.body { return objection(toLevel: level) }
+        if case .raiseLevel(let level) = command.body { return refusal(ofLevel: level) }
         return nil
     }
 
     /// Why the level cannot become this one: it is not higher, or a member does not know it.
-    private func objection(toLevel level: UInt32) -> Refusal? {
+    private func refusal(ofLevel level: UInt32) -> Refusal? {
         guard level > self.level else { return .levelNotHigher(current: self.level) }
-        let weakest = memberList.filter { $0.successor == nil && $0.level < level }.first
-        return weakest.map { .levelUnsupported(.member($0.name)) }
+        let outdated = memberList.filter { $0.successor == nil && $0.level < level }.first
+        return outdated.map { .levelUnsupported(.member($0.name)) }
     }
 }
 
 extension Command.Body {
     /// Whether only the leader may propose the command. Only the leader writes to providers, and
     /// only its clock decides what expires.
-    fileprivate var isLeaders: Bool {
+    fileprivate var isLeaderOnly: Bool {
         switch self {
         case .advance, .recordWrites, .markPending, .raiseLevel, .publishZone, .keepSecret,
             .markGuestsPending,

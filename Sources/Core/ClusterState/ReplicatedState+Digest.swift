@@ -38,7 +38,7 @@ extension ReplicatedState {
 extension ReplicatedState {
     /// The sum of the hashes of all guests, which does not depend on their order.
     private var guestsDigest: Digest128 {
-        guests.values.reduce(into: Digest128()) { $0.add($1.hashed) }
+        guests.values.reduce(into: Digest128()) { $0.add($1.digest) }
     }
 }
 

@@ -12,10 +12,10 @@ package struct ReplicatedState: Sendable {
     /// The latest time that a command carried, in seconds since 1970. A time too far ahead is cut.
     package internal(set) var clockSeconds: UInt64 = 0
     /// The latest time by the leader's clock, in seconds since 1970. It decides what expires.
-    package internal(set) var advancedSeconds: UInt64 = 0
-    /// The value of `advancedSeconds` before its last large jump forward, as after a night with all
-    /// hosts off; 0 if it has never jumped.
-    var beforeLeapSeconds: UInt64 = 0
+    package internal(set) var leaderClockSeconds: UInt64 = 0
+    /// The value of `leaderClockSeconds` before its last large jump forward, as after a night with
+    /// all hosts off; 0 if it has never jumped.
+    var beforeClockJumpSeconds: UInt64 = 0
     /// The offset from the log `index` to `order`, which decides who had a name or address first.
     /// After a restore, guests keep orders from the lost cluster's log, and new ones must be
     /// greater.
@@ -48,10 +48,10 @@ package struct ReplicatedState: Sendable {
     /// since what it promised as one is forgotten.
     package internal(set) var formerMembers: [NodeID] = []
     /// The latest proposals of each member, with their outcomes.
-    var ledgers: [NodeID: ProposalLedger] = [:]
+    var proposalLedgers: [NodeID: ProposalLedger] = [:]
 
     /// The settings of the file, and beside them the networks that commands added.
-    package internal(set) var givenSettings = ClusterSettings() {
+    package internal(set) var configuredSettings = ClusterSettings() {
         didSet { deriveSettings() }
     }
     /// The subnets of Proxmox's SDN, and the entries of its IPAM.
@@ -79,7 +79,7 @@ package struct ReplicatedState: Sendable {
     /// What is pending for each provider of the settings, by name.
     package var providers: [String: ProviderLedger] = [:]
     /// What is pending for each IPAM server of the settings, by name.
-    package internal(set) var guestLedgers: [String: GuestLedger] = [:]
+    package internal(set) var ipamLedgers: [String: IPAMLedger] = [:]
     /// What Proxmox's own networking publishes.
     package internal(set) var sdnPublishing = SDNPublishing()
     /// Nothing is written to providers and IPAM servers.
@@ -88,7 +88,7 @@ package struct ReplicatedState: Sendable {
     /// What is remembered of providers that left the settings; nothing is pending for them.
     var formerProviders: [String: ProviderLedger] = [:]
     /// The ledgers of IPAM servers that left the settings; nothing is pending for them.
-    var formerGuestLedgers: [String: GuestLedger] = [:]
+    var formerIPAMLedgers: [String: IPAMLedger] = [:]
     /// The providers of a restored backup that have not been connected again. From level 9 on.
     package internal(set) var awaitedProviders: Set<String> = []
     /// The addresses that keys have claimed.
@@ -118,7 +118,7 @@ package struct ReplicatedState: Sendable {
     /// The addresses that IPAM servers make for claims.
     var allocationTable = AllocationTable()
     /// Who asked for the records of provisioned hosts: one note for each such record set.
-    var provisionNotes: [RecordSetKey: ProvisionNote] = [:]
+    var provisionMetadata: [RecordSetKey: ProvisionMetadata] = [:]
     /// The keys for dynamic updates, by name.
     package internal(set) var updateKeys: [String: UpdateKey] = [:] {
         didSet { updateACMEKeys() }
@@ -132,12 +132,12 @@ package struct ReplicatedState: Sendable {
     /// Who gave which static records, and imports under way.
     var staticIndex = StaticIndex()
     /// The parts of a backup that is being restored.
-    var backupStage: BackupStage?
+    var stagedBackup: StagedBackup?
     /// The levels that this program knows the rules of.
     package internal(set) var knownLevels: ClosedRange<UInt32>
 
     /// The cluster's secrets, the latest last, each encrypted for the members that use it.
-    package internal(set) var secrets: [KeptSecret] = []
+    package internal(set) var secrets: [StoredSecret] = []
 
     // The rest is derived, and not part of snapshots.
 
@@ -151,19 +151,19 @@ package struct ReplicatedState: Sendable {
     var editedGuestNames: Set<DomainName> = []
 
     /// The networks of `settings`, indexed by prefix.
-    private(set) var statedNetworks = StatedNetworks()
+    private(set) var configuredNetworks = ConfiguredNetworks()
     var guestAddresses = GuestAddresses()
     /// The name of the host that has an address.
     var hostAddresses: [ScopedAddress: String] = [:]
     /// The same for the hosts' other addresses, which only keep claims away.
     var furtherHostAddresses: [ScopedAddress: String] = [:]
     /// The current or last guest with each VMID.
-    var idsByNumber: [UInt32: GuestID] = [:]
+    var idsByVMID: [UInt32: GuestID] = [:]
     var guestsByMAC: [MACAddress: Set<GuestID>] = [:]
     /// The guests, keyed by the `Guest.label(of:)` of their names in Proxmox.
     package internal(set) var guestsByLabel: [String: Set<GuestID>] = [:]
-    /// For each address, the guests whose `GuestPast` mentions it.
-    var guestsByPast: [ScopedAddress: Set<GuestID>] = [:]
+    /// For each address, the guests whose `GuestHistory` mentions it.
+    var guestsByFormerAddress: [ScopedAddress: Set<GuestID>] = [:]
     /// When a guest has to be checked again though nothing is reported, in seconds since 1970.
     var dueSeconds: [GuestID: UInt64] = [:]
 
@@ -186,13 +186,13 @@ package struct ReplicatedState: Sendable {
     }
 
     private mutating func deriveSettings() {
-        settings = givenSettings.joined.placed(by: sdn.layout)
+        settings = configuredSettings.withAddedNetworksMerged.withRoutingDomains(from: sdn.layout)
         settings.naming.buildIndex()
-        statedNetworks = StatedNetworks(settings, given: givenSettings)
+        configuredNetworks = ConfiguredNetworks(settings, given: configuredSettings)
     }
 
     /// What the cluster knows of its networks. Do not keep it: it retains a copy of the state.
-    package var networks: NetworkResolver { NetworkResolver(self, file: NetworkFile()) }
+    package var networks: NetworkResolver { NetworkResolver(self, file: LocalNetworkSettings()) }
 
     /// The rules that zones are derived by.
     package var rules: DerivationRules {
@@ -206,7 +206,7 @@ package struct ReplicatedState: Sendable {
     ///
     /// Returns what happened to the zones.
     package mutating func apply(_ command: Command) throws(ClusterStateError) -> [ZoneChange] {
-        try check(command)
+        try checkLevel(command)
         index += 1
         advanceClockUnchecked(command.timeSeconds)
         let (outcome, changes) = execute(command, by: nil)
@@ -215,7 +215,7 @@ package struct ReplicatedState: Sendable {
     }
 
     /// Dry-runs a command on a copy of the state. Returns its result and the changed copy.
-    package func trying(_ command: Command) -> (step: Applied.Step, state: ReplicatedState) {
+    package func dryRun(_ command: Command) -> (step: Applied.Step, state: ReplicatedState) {
         var state = self
         state.index += 1
         let (outcome, changes) = state.execute(command, by: nil)
@@ -227,14 +227,14 @@ package struct ReplicatedState: Sendable {
     package var nextDueSeconds: UInt64? {
         [
             dueSeconds.values.min(), zones.nextDueSeconds, claimTable.nextExpirySeconds,
-            staticIndex.nextExpirySeconds, nextZoneEnd?.seconds,
+            staticIndex.nextExpirySeconds, nextZoneExpiry?.seconds,
         ]
         .compactMap(\.self).min()
     }
 
     /// The guest that has this VMID now, or had it last; `nil` if none is known.
     package func guest(numbered vmid: UInt32) -> GuestEntry? {
-        idsByNumber[vmid].flatMap { guests[$0] }
+        idsByVMID[vmid].flatMap { guests[$0] }
     }
 
     /// The guests that are due for another check by this time, sorted.
@@ -243,18 +243,18 @@ package struct ReplicatedState: Sendable {
     }
 
     /// Whether the list of hosts differs from the one in the state, so that a command is due.
-    package func isChange(_ hosts: [Host]) -> Bool { merged(hosts) != self.hosts }
+    package func isChange(_ hosts: [Host]) -> Bool { mergedHosts(hosts) != self.hosts }
 
     /// The new list of hosts. Hosts that were reported without addresses keep those that were
     /// known.
-    func merged(_ reported: [Host]) -> [Host] {
+    func mergedHosts(_ reported: [Host]) -> [Host] {
         let agents = members.values.filter { $0.kind == .full && !$0.isUninstalled }.map(\.name)
         // A zone needs a name server, even if all agents run outside Proxmox.
-        let namesAll = !reported.contains { agents.contains($0.name) }
+        let allAreNameServers = !reported.contains { agents.contains($0.name) }
         return reported.map { report in
             var host = report
             if host.addresses.isEmpty { host = hosts.first { $0.name == report.name } ?? report }
-            host.isNameServer = namesAll || agents.contains(host.name)
+            host.isNameServer = allAreNameServers || agents.contains(host.name)
             return host
         }
         .sorted { $0.name < $1.name }

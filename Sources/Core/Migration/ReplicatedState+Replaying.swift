@@ -7,12 +7,12 @@ extension ReplicatedState {
     mutating func replay(_ command: Command, by node: NodeID) -> CommandResult {
         let isOld = level < Migration.level
         let result =
-            objection(to: command, by: node) == nil
+            refusal(of: command, by: node) == nil
             ? replayAdmitted(command, by: node) : execute(command, by: node)
         if level < Migration.level, replay == nil { replay = ReplayRules(level: level) }
         // In the state that the old release had, any command may have changed any zone, and serials
         // must not go back.
-        if isOld || replay != nil && !command.body.passesPause {
+        if isOld || replay != nil && !command.body.isAllowedWhilePaused {
             zones.skipSerials(atSeconds: clockSeconds)
         }
         return result
@@ -38,7 +38,7 @@ extension ReplicatedState {
     /// Continues from a backup of an old release, as a member of 0.8.0 or earlier has asked for.
     private mutating func restoreOldBackup(_ number: UInt64, parts: UInt32) -> CommandResult {
         do {
-            var backup = try takeStage(number, parts: parts, by: Migration.snapshotReader())
+            var backup = try readStagedBackup(number, parts: parts, by: Migration.snapshotReader())
             guard backup.level <= level else { return (.refused(.backupLost), []) }
             let target = min(level, Migration.level)
             if backup.level < target { backup.lift(to: target) }
@@ -81,7 +81,7 @@ extension ReplicatedState {
         if passed.contains(7) { inferCededNames() }
         guard passed.contains(8) else { return }
         for (_, entry) in guests.sorted(by: { $0.key < $1.key }) where entry.goneAtSeconds == nil {
-            recordFurtherAddresses(of: entry.guest, after: nil)
+            recordAddressesBehind(guest: entry.guest, after: nil)
         }
         // Secondaries have copied these zones already, and may sign them by themselves.
         transferVerdicts = TransferVerdicts(allowing: zones.zones.keys)
@@ -101,10 +101,12 @@ extension ReplicatedState {
 
     /// Level 7 began to store which of its names a guest has lost to the operator's records.
     private mutating func inferCededNames() {
-        let cessions = NameCessions(self)
+        let cessions = NameReassignments(self)
         for (id, entry) in guests {
-            let names = cessions.takenNames(of: entry).filter { cameLater(at: $0, than: entry) }
-            guests[id]?.cededLabels = Set(names.map(CededName.label))
+            let names = cessions.reassignedNames(of: entry).filter {
+                cameLater(at: $0, than: entry)
+            }
+            guests[id]?.reassignedLabels = Set(names.map(ReassignedName.label))
         }
     }
 
@@ -112,7 +114,7 @@ extension ReplicatedState {
     private func cameLater(at name: DomainName, than entry: GuestEntry) -> Bool {
         guard let own = entry.nameStamps[name] else { return false }
         // The time goes first, since a restore gives all records a new order.
-        let records = CededName.keys(at: name).compactMap { staticNote(of: $0) }.map {
+        let records = ReassignedName.keys(at: name).compactMap { staticNote(of: $0) }.map {
             ($0.seconds, $0.version + orderOffset)
         }
         let aliases = zones.guests(claiming: name).compactMap { guests[$0] }

@@ -55,7 +55,7 @@ import Threads
 
     private func release(_ key: String) async throws {
         try await alone.stateStore.propose(
-            [.settleClaim(ClaimSettlement(.release, pool: pool, key: .token(key)))],
+            [.settleClaim(ClaimAction(.release, pool: pool, key: .token(key)))],
             atSeconds: cluster.seconds)
     }
 
@@ -173,7 +173,7 @@ import Threads
         for host in 1...254 { await server.enter(try address(host)) }
         let receipt = try await claims.claim(try request("a"))
         #expect(receipt.outcomes.first?.refusal?.reason == .subnetFull)
-        #expect(await alone.stateStore.state.openAllocations(of: .token("a"), in: pool).isEmpty)
+        #expect(await alone.stateStore.state.pendingAllocations(of: .token("a"), in: pool).isEmpty)
     }
 
     @Test func manyAtOnceGetOneEach() async throws {
@@ -204,7 +204,7 @@ import Threads
         for key in ["a", "b"] {
             _ = try await claim(key)
             _ = try await claims.submit(
-                .settleClaim(ClaimSettlement(.confirm, pool: pool, key: .token(key))))
+                .settleClaim(ClaimAction(.confirm, pool: pool, key: .token(key))))
         }
         for number in await server.entries.compactMap(\.number) { try await server.remove(number) }
         await server.enter(try address(2))
@@ -218,7 +218,7 @@ import Threads
     @Test func aClaimThatEndsAfterTheReviewIsNotRestored() async throws {
         _ = try await claim("a")
         _ = try await claims.submit(
-            .settleClaim(ClaimSettlement(.confirm, pool: pool, key: .token("a"))))
+            .settleClaim(ClaimAction(.confirm, pool: pool, key: .token("a"))))
         for number in await server.entries.compactMap(\.number) { try await server.remove(number) }
         let rows = ClaimedRows(
             at: try #require(servers.current?.first), stateStore: alone.stateStore)

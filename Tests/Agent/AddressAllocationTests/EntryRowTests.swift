@@ -41,7 +41,8 @@ import Threads
     ) throws -> EntryEdit.Change {
         EntryEdit.Change(
             from: try from.map(address),
-            to: try to.map { OwnEntry(try address($0), name: DomainName("\(name).example.com")) })
+            to: try to.map { ManualEntry(try address($0), name: DomainName("\(name).example.com")) }
+        )
     }
 
     private func submit(_ body: Command.Body) async throws {
@@ -227,7 +228,7 @@ import Threads
         try await edit("plotter", from: 5, to: 5)
         try await edit("tv", to: 6)
         let state = await alone.stateStore.state
-        let entry = try #require(state.claimed(by: state.allocations).first).names
+        let entry = try #require(state.claimedAddresses(for: state.allocations).first).names
         #expect(entry.current == [try address(5).address: ["plotter.example.com"]])
         #expect(entry.former == ["printer.example.com", "plotter.example.com"])
         let guest = try #require(state.ipamPlanRequest.names.values.first)

@@ -60,7 +60,7 @@ import Threads
             _ = try await claims.claim(
                 ClaimRequest(pool: pool, key: key, range: nil, strategy: .exactly(address)))
             _ = try await claims.submit(
-                .settleClaim(ClaimSettlement(lasting ? .confirm : .release, pool: pool, key: key)))
+                .settleClaim(ClaimAction(lasting ? .confirm : .release, pool: pool, key: key)))
         }
         return await (hosts.lowerBound < 128 ? netBox : phpIPAM).entries.compactMap(\.number)
             .sorted()

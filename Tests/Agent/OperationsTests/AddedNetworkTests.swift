@@ -142,11 +142,11 @@ import Testing
     @Test func onlyADeclarationChangesWhichHeardAddressesCount() async throws {
         let heard = HeardAddress(
             try #require(IPAddress("172.16.0.5")), evidence: .request, sinceSeconds: 1)
-        let objection = { () async throws -> HearingObjection? in
+        let objection = { () async throws -> HeardAddressRejection? in
             let state = await agent.control.store.state
             let guest = try #require(state.guest(numbered: 101)?.guest)
             var validator = HeardAddressValidator(state)
-            return validator.objection(to: heard, on: guest.interfaces[0], of: guest)
+            return validator.rejection(of: heard, on: guest.interfaces[0], of: guest)
         }
         _ = try await agent.control.networkEdits.set(
             request("192.168.30.0/24", nil) {

@@ -45,7 +45,7 @@ import Testing
         try await alone.stateStore.propose(
             [
                 .changeSDN(SDNChange(layout: layout)),
-                .configure(settings, ConfigureTerms(isApproved: true)),
+                .configure(settings, ConfigureConditions(isApproved: true)),
             ],
             atSeconds: SampleCluster().seconds)
         let user = RemoteUser(

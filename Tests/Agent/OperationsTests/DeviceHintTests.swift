@@ -85,7 +85,7 @@ import Testing
             _ = try await agent.control.entries.importFile(
                 .init(text: Array(list.utf8), dryRun: false))
         }
-        let entries = await agent.control.store.read(\.ownEntries).sorted {
+        let entries = await agent.control.store.read(\.manualEntries).sorted {
             $0.address < $1.address
         }
         #expect(entries.map(\.note) == ["mine", "b", "listed; c"])

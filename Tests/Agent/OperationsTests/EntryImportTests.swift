@@ -72,7 +72,7 @@ import Zones
             for (name, host) in list.names {
                 #expect(await control.hosts(of: "\(name).") == [host], "\(name) in \(file)")
             }
-            let entries = await control.entries.store.read { $0.ownEntries }
+            let entries = await control.entries.store.read { $0.manualEntries }
             let reserved = entries.map { Int($0.address.address.octets[3]) }
             #expect(Set(reserved) == Set(list.names.values).subtracting([1]), "\(file)")
         }

@@ -134,14 +134,15 @@ extension HealthTests {
         let key = ZoneKey(
             tag: 7, role: .combined, algorithm: .ed25519,
             publicKey: Array(repeating: 1, count: 32),
-            sealedPrivateKey: [SealedForm.number, 0, 0, 0, 0, 0, 0, 0, 1, 9, 9], createdSeconds: 1,
+            sealedPrivateKey: [SealedHeader.formatByte, 0, 0, 0, 0, 0, 0, 0, 1, 9, 9],
+            createdSeconds: 1,
             stage: .active)
         for body: Command.Body in [
             .found(
                 sample.id,
                 founder: Member(node: NodeID(high: 1, low: 1), replica: 1, name: "pve1")),
             .configure(try sample.settings()),
-            .signZone(SigningOrder(zone, policy: SigningPolicy(), keys: [key], base: 0)),
+            .signZone(SigningRequest(zone, policy: SigningPolicy(), keys: [key], base: 0)),
         ] {
             _ = try state.apply(Command(body, atSeconds: now, term: 1))
         }

@@ -88,7 +88,7 @@ import Testing
         #expect(try await control.importList(file).edit?.outcome == .unchanged)
         _ = try await control.undo.undo(UndoRequest(index: try #require(answer.edit?.undo)))
         #expect(await pools(alone) == [Self.known])
-        #expect(await alone.stateStore.read(\.ownEntries.isEmpty))
+        #expect(await alone.stateStore.read(\.manualEntries.isEmpty))
     }
 
     @Test func thePoolsOfSeveralNetworksAreOneChange() async throws {

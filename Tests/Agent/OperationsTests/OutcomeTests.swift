@@ -10,7 +10,7 @@ import Testing
 @Suite struct OutcomeTests {
     private static let errors: [StateStoreError] = [
         .left(.notMember), .unknown, .expired, .unreachable(.stopped), .busy, .tooLarge, .stopped,
-        .unreadable(.meaningless(field: "host.addresses")),
+        .unreadable(.invalidValue(field: "host.addresses")),
     ]
 
     @Test(arguments: errors)

@@ -33,7 +33,7 @@ import Testing
         var state = await control.store.state
         if let waiting {
             let body = Command.Body.configure(try settings(waiting))
-            state = state.trying(Command(body, atSeconds: state.clockSeconds)).state
+            state = state.dryRun(Command(body, atSeconds: state.clockSeconds)).state
         }
         let domain = file.contains("new.test") ? "new.test" : "example.com"
         var draft = SetupDraft(path: "a", text: [], domain: domain)

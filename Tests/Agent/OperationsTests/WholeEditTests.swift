@@ -63,9 +63,9 @@ import Testing
         try await addEntry(30, name: "printer")
         try await setRecord("scan.example.com", "A", "10.0.0.30")
         try await setRecord("10.0.0.30", "PTR", "printer.example.com", ttl: 88, comment: "why")
-        let entries = await alone.stateStore.read(\.ownEntries)
+        let entries = await alone.stateStore.read(\.manualEntries)
         try await undo(try await importZone("laser A 10.0.0.30\n"))
-        #expect(await alone.stateStore.read(\.ownEntries) == entries)
+        #expect(await alone.stateStore.read(\.manualEntries) == entries)
         #expect(try await records("30.0.0.10.in-addr.arpa.") == ["printer.example.com. 88 why"])
     }
 

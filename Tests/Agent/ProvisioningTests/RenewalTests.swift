@@ -149,7 +149,7 @@ import Threads
         let key = ClaimKey.token("new entry 1")
         _ = try await service.claims.claim(
             ClaimRequest(pool: network.pool, key: key, strategy: .exactly(address)))
-        let entry = OwnEntry(ScopedAddress(address), mac: MACAddress(bits: 0x5254_0000_0009))
+        let entry = ManualEntry(ScopedAddress(address), mac: MACAddress(bits: 0x5254_0000_0009))
         let edits = [
             EntryEdit([.init(from: nil, to: entry)], claim: key),
             EntryEdit([.init(from: entry.address, to: nil)]),

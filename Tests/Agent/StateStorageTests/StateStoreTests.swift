@@ -133,7 +133,7 @@ import Zones
         let alone = try await alone()
         let index = await alone.stateStore.state.index
         let founder = Member(node: NodeID(high: 1, low: 9), replica: 0, name: "pve9")
-        let error = StateStoreError.unreadable(.meaningless(field: "member.replica"))
+        let error = StateStoreError.unreadable(.invalidValue(field: "member.replica"))
         await #expect(throws: error) {
             try await alone.stateStore.propose(
                 [.found(ClusterID(high: 1, low: 3), founder: founder)], atSeconds: cluster.seconds)

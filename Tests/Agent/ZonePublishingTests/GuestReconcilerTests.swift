@@ -46,7 +46,7 @@ import ZonePublishing
         }
 
         func pending() async -> Int {
-            await stateStore.read { $0.guestLedgers["netbox"]?.pending.count ?? -1 }
+            await stateStore.read { $0.ipamLedgers["netbox"]?.pending.count ?? -1 }
         }
 
         func isInStep() async -> Bool {

@@ -302,7 +302,7 @@ import ZonePublishing
         #expect(report.written == 60 && report.isInStep)
         #expect(await bench.isInStep())
         let counted = await bench.stateStore.read { state in
-            state.providers["powerdns"]?.zones.values.reduce(0) { $0 + $1.recent.events.count }
+            state.providers["powerdns"]?.zones.values.reduce(0) { $0 + $1.brakeWindow.events.count }
         }
         #expect(counted == 0)
     }

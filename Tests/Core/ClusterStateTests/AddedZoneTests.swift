@@ -60,6 +60,6 @@ import Testing
         try write(&test)
         try test.restart()
         #expect(test.state.addedZones(at: name).isEmpty)
-        #expect(test.state.zonesLeftBehind(at: name) == [])
+        #expect(test.state.abandonedZones(at: name) == [])
     }
 }

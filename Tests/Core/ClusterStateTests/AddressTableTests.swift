@@ -237,7 +237,7 @@ import Zones
                 #expect((address.rival == nil) == (entry.holder?.guest == id), "\(entry)")
                 // Foreman is told of the same guest.
                 if address.rival == nil {
-                    #expect(state.addressTable.occupant(of: address.scoped)?.guest == id)
+                    #expect(state.addressTable.answeringGuest(of: address.scoped)?.guest == id)
                 }
                 // DNS names the holder, unless a host, claim or reservation is that.
                 guard address.name != nil, let holder = entry.holder?.guest else { continue }

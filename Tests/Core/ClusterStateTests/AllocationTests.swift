@@ -31,12 +31,12 @@ import Testing
     }
 
     private func idle(after seconds: UInt64 = 0) -> [UInt64] {
-        lab.state.idleAllocations(atSeconds: lab.time + seconds, limit: 10).map(\.number)
+        lab.state.unclaimedAllocations(atSeconds: lab.time + seconds, limit: 10).map(\.number)
     }
 
     @Test mutating func whatWasMadeStaysAsLongAsTheClaim() throws {
         try begin(1)
-        #expect(lab.state.openAllocations(of: key, in: pool).map(\.number) == [1])
+        #expect(lab.state.pendingAllocations(of: key, in: pool).map(\.number) == [1])
         try keep(1, "10.0.5.7")
         let address = ScopedAddress(try made("10.0.5.7").address)
         #expect(lab.state.claim(on: address)?.key == key)
@@ -47,7 +47,7 @@ import Testing
         try lab.apply(.allocate(.end([1])))
         try lab.apply(.allocate(.forget([1])))
         #expect(lab.state.isAllocated(address))
-        try lab.apply(.settleClaim(ClaimSettlement(.release, pool: pool, key: key)))
+        try lab.apply(.settleClaim(ClaimAction(.release, pool: pool, key: key)))
         #expect(idle() == [1])
         try lab.apply(.allocate(.end([1])))
         #expect(!lab.state.isAllocated(address) && idle() == [1])
@@ -93,10 +93,10 @@ import Testing
     @Test func manyAddressesAreLeftOutInParts() throws {
         let large = ClaimPool(try #require(CIDR("10.0.0.0/20")))
         let request = ClaimRequest(pool: large, key: key, strategy: .sequential)
-        #expect(request.sparing([]) == [request])
+        #expect(request.excluding([]) == [request])
         // Every other address is held.
         let held = try ranges(Array(stride(from: 1, to: 2_000, by: 2)))
-        let parts = request.sparing(held)
+        let parts = request.excluding(held)
         #expect(parts.count == 4)
         #expect(parts.allSatisfy { $0.excluded.count <= ClaimRequest.excludedLimit })
         #expect(parts.flatMap(\.excluded) == held)
@@ -108,13 +108,13 @@ import Testing
         #expect(parts.first?.range?.first == large.subnet.network)
         #expect(parts.last?.range?.last == IPAddress("10.0.15.255"))
         // Adjacent addresses are one range.
-        #expect(request.sparing(try ranges(Array(1...900))).first?.excluded.count == 1)
+        #expect(request.excluding(try ranges(Array(1...900))).first?.excluded.count == 1)
     }
 
     @Test mutating func nothingThatIsHeldIsGiven() throws {
         let held = try ranges((0..<256).map { 5 * 256 + $0 }.filter { $0 % 16 != 9 })
         let request = ClaimRequest(pool: pool, key: key, strategy: .sequential)
-        for part in request.sparing(held) { try lab.apply(.claim(part)) }
+        for part in request.excluding(held) { try lab.apply(.claim(part)) }
         #expect(lab.state.claims.map { "\($0.address)" } == ["10.0.5.9"])
     }
 }

@@ -29,7 +29,7 @@ import Zones
             let set = RecordSet(owner: name, type: .a, ttlSeconds: 60, data: [address.octets])
             body = .editRecords(RecordEdit([.init(set.key, set)], takesNames: true))
         case .entry:
-            let entry = OwnEntry(ScopedAddress(address), name: name)
+            let entry = ManualEntry(ScopedAddress(address), name: name)
             body = .edit(.entries(EntryEdit([.init(from: nil, to: entry)], replaces: true)))
         case .alias:
             var overrides = GuestOverrides()
@@ -53,7 +53,7 @@ import Zones
         let successor = ClusterID(high: 9, low: 9)
         var backup = lost
         backup.trimForBackup()
-        backup.handOver(to: successor, keys: [:])
+        backup.prepareRestore(into: successor, keys: [:])
         var state = ReplicatedState()
         for body in [.found(successor)] + backup.restoringCommands(as: 1) {
             _ = try state.apply(Command(body, atSeconds: lost.clockSeconds))
@@ -61,8 +61,8 @@ import Zones
         return state
     }
 
-    private func cause(in state: ReplicatedState) throws -> Namelessness.Cause? {
-        state.namelessness(of: try #require(state.guest(numbered: 102)).guest.id)?.cause
+    private func cause(in state: ReplicatedState) throws -> MissingName.Cause? {
+        state.missingName(of: try #require(state.guest(numbered: 102)).guest.id)?.cause
     }
 
     @Test(arguments: Way.allCases, [(true, UInt32(6)), (false, 6), (true, 9), (false, 9)])
@@ -71,11 +71,11 @@ import Zones
         if start.isGuestFirst { try addFilms(to: &home) }
         try takeName(way, in: &home)
         try addFilms(to: &home)
-        let wanted: Namelessness.Cause = start.isGuestFirst ? .chosen : .taken
+        let wanted: MissingName.Cause = start.isGuestFirst ? .chosen : .taken
         try home.restart()
         if start.level == 6 {
             // That release did not store them.
-            for id in home.state.guests.keys { home.state.guests[id]?.cededLabels = [] }
+            for id in home.state.guests.keys { home.state.guests[id]?.reassignedLabels = [] }
             try home.apply(.raiseLevel(Level.v090))
         }
         #expect(try cause(in: home.state) == wanted)

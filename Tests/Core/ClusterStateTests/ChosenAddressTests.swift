@@ -15,7 +15,7 @@ import Testing
 
     private func chosen(_ key: String, _ strategy: ClaimStrategy = .sequential) -> ClaimRequest {
         let request = ClaimRequest(pool: pool, key: .token(key), strategy: strategy)
-        return request.decided(in: cluster.state, limit: 64)
+        return request.withChosenAddresses(in: cluster.state, limit: 64)
     }
 
     /// The last number of the address that the request gets; `nil` if it is refused.
@@ -28,7 +28,7 @@ import Testing
     }
 
     private mutating func release(_ key: String) throws {
-        let settlement = ClaimSettlement(.release, pool: pool, key: .token(key))
+        let settlement = ClaimAction(.release, pool: pool, key: .token(key))
         try cluster.apply(.settleClaim(settlement), by: 1)
     }
 

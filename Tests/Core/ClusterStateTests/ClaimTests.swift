@@ -30,11 +30,11 @@ import Testing
     }
 
     private mutating func settle(
-        _ action: ClaimSettlement.Action, _ key: ClaimKey, at index: UInt64? = nil
+        _ action: ClaimAction.Kind, _ key: ClaimKey, at index: UInt64? = nil
     ) throws -> Outcome {
         try cluster.apply(
             .settleClaim(
-                ClaimSettlement(action, pool: pool, key: key, grantedAtIndex: index)), by: 1)
+                ClaimAction(action, pool: pool, key: key, grantedAtIndex: index)), by: 1)
     }
 
     private func detail(of refusal: Refusal) -> String {

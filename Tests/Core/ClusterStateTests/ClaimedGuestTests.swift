@@ -31,7 +31,7 @@ import Testing
             strategy: address.flatMap { IPAddress($0) }.map(ClaimStrategy.exactly) ?? .sequential,
             followsGuest: true)
         request.guest = name.map { ClaimedGuest(name: $0) }
-        request.takesOver = takingOver
+        request.takeoverVMID = takingOver
         let outcome = try cluster.apply(.claim(request), by: 1)
         try cluster.restart()
         guard case .claimed(let claim) = outcome else { return outcome.refusal?.description ?? "" }

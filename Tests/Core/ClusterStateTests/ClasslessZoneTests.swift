@@ -38,6 +38,8 @@ import Zones
         let key = RecordSetKey(owner: try StateUnderTest.name("2.\(apex)"), type: .ptr)
         #expect(test.state.zones.set(key)?.presentations == ["web1.example.com."])
         #expect(test.state.settings.classlessZones == [zone])
-        #expect(DerivationRules(level: Level.v080).readable(test.settings).classlessZones == [])
+        #expect(
+            DerivationRules(level: Level.v080).compatibleSettings(test.settings).classlessZones
+                == [])
     }
 }

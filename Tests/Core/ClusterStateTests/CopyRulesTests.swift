@@ -41,7 +41,7 @@ import Zones
         let key = ZoneKey(
             tag: 7, role: .combined, algorithm: .ecdsaP256, publicKey: [1], sealedPrivateKey: [2],
             createdSeconds: ClusterUnderTest.start, stage: .active)
-        return .signZone(SigningOrder(apex, policy: SigningPolicy(), keys: [key], base: 0))
+        return .signZone(SigningRequest(apex, policy: SigningPolicy(), keys: [key], base: 0))
     }
 
     /// A copy from noon of this day.
@@ -65,13 +65,13 @@ import Zones
         return ShownCopy(serial: serial, isSigned: isSigned)
     }
 
-    private func rules(_ state: ReplicatedState) -> CopyRules {
-        CopyRules(of: apex, among: state.zones, state.transferVerdicts)
+    private func rules(_ state: ReplicatedState) -> SecondaryCopyPolicy {
+        SecondaryCopyPolicy(of: apex, among: state.zones, state.transferVerdicts)
     }
 
     private func restore(_ lost: ReplicatedState, into state: inout ReplicatedState) throws {
         var backup = lost
-        backup.handOver(to: try #require(state.cluster), keys: [:])
+        backup.prepareRestore(into: try #require(state.cluster), keys: [:])
         try apply(backup.restoringCommands(as: 1), to: &state)
     }
 
@@ -111,9 +111,9 @@ import Zones
         try apply([finding(.ours), finding(.signsItself)], to: &lost)
         try apply(
             [finding(.foreign(copy(day: 4, isSigned: true))), finding(.signsItself)], to: &state)
-        #expect(!rules(state).isOpen(to: Self.secondary))
+        #expect(!rules(state).allowsTransfer(to: Self.secondary))
         try restore(lost, into: &state)
-        #expect(rules(state).isOpen(to: Self.secondary))
+        #expect(rules(state).allowsTransfer(to: Self.secondary))
     }
 
     @Test(arguments: [false, true]) func aResetKeepsASignerUnlessTheZoneWasSignedSince(signs: Bool)
@@ -124,7 +124,7 @@ import Zones
         try apply([finding(.ours), finding(.signsItself)] + (signs ? [signing] : []), to: &former)
         let lineages = former.transferVerdicts.continuation(of: former.zones, at: former.level)
         try apply([.settleTransfers(lineages, isApproval: false)], to: &state)
-        #expect(rules(state).isOpen(to: Self.secondary) == !signs)
+        #expect(rules(state).allowsTransfer(to: Self.secondary) == !signs)
     }
 
     @Test func anUnsignedCopyHoldsNobodyUpOnceItsSecondaryHasLeftTheSettings() throws {
@@ -171,6 +171,6 @@ import Zones
         var state = try cluster(day: 5)
         let removal = Command.Body.removeZone(ZoneRemoval(apex, withRecords: true))
         try apply([finding(.ours), removal, adding], to: &state)
-        #expect(!rules(state).isOpen(to: Self.secondary))
+        #expect(!rules(state).allowsTransfer(to: Self.secondary))
     }
 }

@@ -74,9 +74,9 @@ private struct OldClaimCommands {
         case 8...13: .reportGuests([report()])
         case 14...16:
             .settleClaim(
-                ClaimSettlement(random.oneIn(3) ? .confirm : .release, pool: pool(), key: key()))
+                ClaimAction(random.oneIn(3) ? .confirm : .release, pool: pool(), key: key()))
         case 17, 18: reservation()
-        case 19: .freeAddress(ReservationEnd(.key(key()), in: pool()))
+        case 19: .freeAddress(ReservationRemoval(.key(key()), in: pool()))
         default: claim()
         }
     }
@@ -116,7 +116,7 @@ private struct OldClaimCommands {
             network.nameServers = Array(inside.dropFirst(3))
         }
         settings.networks = [network]
-        return .configure(settings, ConfigureTerms(isApproved: true))
+        return .configure(settings, ConfigureConditions(isApproved: true))
     }
 
     private mutating func record() -> Command.Body {

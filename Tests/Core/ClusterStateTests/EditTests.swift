@@ -130,9 +130,9 @@ import Zones
 
     @Test mutating func anEntryThatChangedSinceItsEditWasPlannedIsNotOverwritten() throws {
         let place = ScopedAddress(try #require(IPAddress("10.0.0.30")))
-        try cluster.apply(.edit(.entries(EntryEdit([.init(from: nil, to: OwnEntry(place))]))))
+        try cluster.apply(.edit(.entries(EntryEdit([.init(from: nil, to: ManualEntry(place))]))))
         let edits = ["first", "second"].map { note in
-            EntryEdit([.init(from: place, to: OwnEntry(place, note: note))]).expecting(
+            EntryEdit([.init(from: place, to: ManualEntry(place, note: note))]).expecting(
                 cluster.state)
         }
         try cluster.apply(.edit(.entries(edits[0])))
@@ -140,7 +140,7 @@ import Zones
             try cluster.apply(.edit(.entries(edits[1])))
         }
         #expect(error?.refusal == .changedSince(.entry(place)))
-        #expect(cluster.state.ownEntry(at: place)?.note == "first")
+        #expect(cluster.state.manualEntry(at: place)?.note == "first")
     }
 
     /// The zones, the networks, and the holders of all addresses, as texts.
@@ -176,7 +176,8 @@ import Zones
                     GuestEdit(guest.id, from: guest.overrides, to: new, replaces: random.oneIn(2))))
         case 3...6:
             let former = cluster.state.editableEntry(at: scoped[0])?.address
-            var new = OwnEntry(random.pick(scoped), name: random.oneIn(3) ? nil : name, note: label)
+            var new = ManualEntry(
+                random.pick(scoped), name: random.oneIn(3) ? nil : name, note: label)
             new.aliases = random.oneIn(3) ? [try StateUnderTest.name("nas.example.com")] : []
             let change = EntryEdit.Change(
                 from: former, to: former != nil && random.oneIn(3) ? nil : new)
@@ -192,7 +193,7 @@ import Zones
             network.name = "dmz"
             let added = AddedNetwork(
                 network, names: .inDomain(try StateUnderTest.name("dmz.example")))
-            let former = cluster.state.givenSettings.addedNetworks.first
+            let former = cluster.state.configuredSettings.addedNetworks.first
             return .changeNetwork(NetworkChange(from: former, to: former == nil ? added : nil))
         }
     }

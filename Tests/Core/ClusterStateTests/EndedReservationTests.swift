@@ -39,8 +39,8 @@ import Zones
         }
     }
 
-    private mutating func delete(_ subject: ReservationEnd.Subject? = nil) throws {
-        let end = ReservationEnd(
+    private mutating func delete(_ subject: ReservationRemoval.Subject? = nil) throws {
+        let end = ReservationRemoval(
             try subject ?? .key(.mac(mac(1))), in: pool, outsideHolders: OutsideHolders(["row"]))
         try lab.apply(.freeAddress(end))
     }

@@ -19,7 +19,7 @@ import Zones
     private func cluster(devices: Int, level: UInt32 = 5) throws -> StateUnderTest {
         var cluster = try StateUnderTest(level: level)
         for number in 1...devices {
-            let entry = OwnEntry(
+            let entry = ManualEntry(
                 try address(number), name: try StateUnderTest.name("d\(number).example.com"),
                 mac: try mac(number), note: "\(number)")
             try cluster.apply(.edit(.entries(EntryEdit([.init(from: nil, to: entry)]))))
@@ -38,7 +38,7 @@ import Zones
         var cluster = try cluster(devices: 1, level: level)
         let set = try record(1, at: 9)
         try cluster.apply(.editRecords(RecordEdit([.init(set.key, set)])))
-        #expect(cluster.state.ownEntries.map(\.address) == [try address(last)])
+        #expect(cluster.state.manualEntries.map(\.address) == [try address(last)])
         #expect(try cluster.lookUp("\(last).0.0.10.in-addr.arpa", .ptr) == ["d1.example.com."])
     }
 
@@ -49,7 +49,7 @@ import Zones
             owner: try StateUnderTest.name("1.0.0.10.in-addr.arpa"), type: .ptr, ttlSeconds: 300,
             data: [try StateUnderTest.name("new.example.com").wire])
         try cluster.apply(.editRecords(RecordEdit([.init(set.key, set)])))
-        #expect(cluster.state.ownEntries.first?.name?.description == "\(name).example.com.")
+        #expect(cluster.state.manualEntries.first?.name?.description == "\(name).example.com.")
         #expect(try cluster.lookUp("new.example.com") == ["10.0.0.1"])
         #expect(try cluster.lookUp("d1.example.com") == old)
     }
@@ -64,7 +64,7 @@ import Zones
         let set = try record(1, at: 9)
         try cluster.apply(.editRecords(RecordEdit([.init(set.key, set)])))
         try cluster.restart()
-        #expect(cluster.state.ownEntries.map(\.address) == [try address(last)])
+        #expect(cluster.state.manualEntries.map(\.address) == [try address(last)])
         #expect((cluster.state.endedClaim(on: try address(1)) != nil) == (level == 6 && last == 9))
     }
 
@@ -80,7 +80,7 @@ import Zones
         try apply(
             .claim(ClaimRequest(pool: pool, key: .token("k"), strategy: .sequential)), by: claimant)
         let revisions = try ReplicatedState(snapshot: state.snapshot()).revisions
-        #expect(revisions.map(\.laterRequest) == [nil, isNoted ? "asked" : nil])
+        #expect(revisions.map(\.laterIrreversibleRequest) == [nil, isNoted ? "asked" : nil])
     }
 
     @Test func aRepetitionDoesNotFollowAnEdit() throws {
@@ -89,22 +89,22 @@ import Zones
         /// Whether the command keeps `undo` from an edit just before it.
         func blocksUndo(_ body: Command.Body) throws -> Bool {
             let author = CommandAuthor(user: .init(number: 1, name: "anna"), request: "asked")
-            let entry = OwnEntry(try address(1), note: "\(state.index)")
+            let entry = ManualEntry(try address(1), note: "\(state.index)")
             let edit = EntryEdit([.init(from: entry.address, to: entry)])
             for body in [.edit(.entries(edit)), body] {
                 _ = try state.apply(
                     Command(body, atSeconds: state.clockSeconds + 1, author: author))
             }
-            return state.revisions.last?.laterRequest != nil
+            return state.revisions.last?.laterIrreversibleRequest != nil
         }
         let pool = ClaimPool(try #require(CIDR("10.0.0.0/24")))
         var settings = cluster.settings
         settings.graceSeconds += 1
         let commands: [Command.Body] = [
             .claim(ClaimRequest(pool: pool, key: .token("k"), strategy: .sequential)),
-            .settleClaim(ClaimSettlement(.confirm, pool: pool, key: .token("k"))),
+            .settleClaim(ClaimAction(.confirm, pool: pool, key: .token("k"))),
             .pausePublishing(true), .pausePublishing(false),
-            .configure(settings, ConfigureTerms(isApproved: true)),
+            .configure(settings, ConfigureConditions(isApproved: true)),
         ]
         for body in commands {
             #expect(try blocksUndo(body), "\(body)")
@@ -123,14 +123,14 @@ import Zones
         }
         try cluster.apply(
             .importZone(ZoneImport(try StateUnderTest.name("example.com"), sets: sets)))
-        #expect(cluster.state.ownEntries.map(\.note).sorted() == ["1", "2", "3", "4"])
+        #expect(cluster.state.manualEntries.map(\.note).sorted() == ["1", "2", "3", "4"])
         for last in 1...7 {
-            let name = cluster.state.ownEntry(at: try address(last))?.name?.description
+            let name = cluster.state.manualEntry(at: try address(last))?.name?.description
             #expect(try cluster.lookUp("\(last).0.0.10.in-addr.arpa", .ptr).first == name)
         }
         try cluster.restart()
         try cluster.apply(.edit(.undo(order: try #require(cluster.state.revisions.last).order)))
-        #expect(Set(cluster.state.ownEntries) == Set(before.ownEntries))
+        #expect(Set(cluster.state.manualEntries) == Set(before.manualEntries))
         #expect(Set(cluster.state.zones.contents) == Set(before.zones.contents))
     }
 

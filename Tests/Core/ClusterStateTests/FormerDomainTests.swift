@@ -45,7 +45,7 @@ import Zones
         try test.restart()
         let keys = formerPending(test)
         guard level == Level.v090 else {
-            #expect(keys.isEmpty && test.state.zonesLeftBehind(at: name) == ["former.test."])
+            #expect(keys.isEmpty && test.state.abandonedZones(at: name) == ["former.test."])
             return
         }
         #expect(keys.contains { $0.description == "web.former.test. A" })
@@ -55,7 +55,7 @@ import Zones
             provider: name, zone: "former.test.", plannedAtIndex: test.state.index, done: keys,
             counted: 0)
         try test.apply(.recordWrites(report))
-        #expect(test.state.zonesLeftBehind(at: name).isEmpty)
+        #expect(test.state.abandonedZones(at: name).isEmpty)
     }
 
     @Test func aListThatLacksTheFormerDomainKeepsItsRecordsUntouched() throws {
@@ -72,13 +72,14 @@ import Zones
             (["example.net"], [true]), (["public.example.com"], [false]),
         ] as [([String], [Bool])])
     func aListLeavesOutADomain(zones: [String], losses: [Bool]) throws {
-        #expect(UnlistedDomain.all(in: try test(zones: zones).state).map(\.isLoss) == losses)
+        #expect(
+            UnlistedDomain.all(in: try test(zones: zones).state).map(\.isLikelyMistake) == losses)
     }
 
     @Test func theSuccessorOfAListedDomainIsALoss() throws {
         var test = try test(zones: ["former.test", "public.example.com"])
         try redirect(&test)
-        #expect(UnlistedDomain.all(in: test.state).map(\.isLoss) == [true])
+        #expect(UnlistedDomain.all(in: test.state).map(\.isLikelyMistake) == [true])
     }
 
     @Test func aProviderThatNamesItsMappingsOrTakesNoPrivateAddressLacksNothing() throws {

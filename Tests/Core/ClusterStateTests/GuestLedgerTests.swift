@@ -20,14 +20,14 @@ import Zones
     }
 
     private func pending(_ test: StateUnderTest) -> Set<UInt32> {
-        Set((test.state.guestLedgers[Self.name]?.pending ?? [:]).keys.map(\.vmid))
+        Set((test.state.ipamLedgers[Self.name]?.pending ?? [:]).keys.map(\.vmid))
     }
 
     private func done(
         _ vmids: Range<UInt32>, plannedAt index: UInt64, counted: Int = 0
     ) -> Command.Body {
         .recordGuests(
-            GuestWriteReport(
+            IPAMWriteReport(
                 server: Self.name, plannedAtIndex: index, done: vmids.map(id), counted: counted))
     }
 
@@ -109,11 +109,11 @@ import Zones
         let servers = test.settings.ipamServers
         try test.configure { $0.ipamServers = [:] }
         try test.restart()
-        #expect(test.state.guestLedgers.isEmpty && !test.state.isApproved(ipamServer: Self.name))
+        #expect(test.state.ipamLedgers.isEmpty && !test.state.isApproved(ipamServer: Self.name))
         // The server is still known, and what changed meanwhile is owed.
         try test.configure { $0.ipamServers = servers }
         #expect(pending(test) == [1, 2] && test.state.isApproved(ipamServer: Self.name))
-        let zone = test.state.guestLedgers[Self.name]?.zone
+        let zone = test.state.ipamLedgers[Self.name]?.zone
         #expect(zone?.recentCount(atSeconds: test.time) == 2)
         // Another address means another server.
         try test.configure { $0.ipamServers[Self.name]?.address = "https://other" }

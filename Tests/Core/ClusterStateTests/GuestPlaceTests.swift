@@ -11,7 +11,7 @@ import Testing
     /// The bridge and tag for a new guest.
     private func place() throws -> String {
         let known = lab.state.networks[ClaimPool(try #require(CIDR("10.0.0.0/8")))]
-        let (bridge, tag) = lab.state.networks.guestPlace(in: known)
+        let (bridge, tag) = lab.state.networks.bridgeAndTag(in: known)
         return "\(bridge ?? "-") \(tag?.number ?? 0)"
     }
 

@@ -10,7 +10,7 @@ import Zones
         var cluster = try ClusterUnderTest()
         cluster.settings.providers["powerdns"] = ProviderSettings()
         try cluster.apply(
-            .configure(cluster.settings, ConfigureTerms(isApproved: true)), by: 1)
+            .configure(cluster.settings, ConfigureConditions(isApproved: true)), by: 1)
         let host = Host(name: "pve9", addresses: [try #require(IPAddress("10.0.0.9"))])
         try cluster.apply(.reportHosts([host]), by: 1)
         return cluster.state

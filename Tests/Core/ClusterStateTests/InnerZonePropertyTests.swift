@@ -60,7 +60,7 @@ import Zones
                 try test.apply(.removeZone(ZoneRemoval(name(apex), withRecords: true)))
                 files[apex] = nil
             case 1 where formers[apex] != nil:
-                try test.apply(.reverseZone(ZoneReversal(name(apex))))
+                try test.apply(.reverseZone(ZoneUndo(name(apex))))
                 files[apex] = formers[apex] ?? nil
             default:
                 let sets = file(apex, &random)

@@ -194,7 +194,7 @@ import Zones
             .importZone(ZoneImport(outer, sets: sets, zone: StaticZone())), by: 1)
         cluster.settings.naming.zones.append(inner)
         try cluster.apply(
-            .configure(cluster.settings, ConfigureTerms(isApproved: true)), by: 1)
+            .configure(cluster.settings, ConfigureConditions(isApproved: true)), by: 1)
         let signer = RecordSetKey(owner: inner, type: .ds)
         for number in 1...3 {
             let report = MemberReport(
@@ -224,10 +224,10 @@ import Zones
     @Test mutating func aZoneAroundThatOfGuestsTakesNothingFromThem() throws {
         try test.add(1..<3)
         let around = try StateUnderTest.name("com")
-        #expect(test.state.displaced(byZone: around).isEmpty)
+        #expect(test.state.displacedGuests(byZone: around).isEmpty)
         try load(around, [])
         #expect(try test.lookUp("web1.example.com") == ["10.0.0.2"])
         let below = try StateUnderTest.name("web1.example.com")
-        #expect(test.state.displaced(byZone: below).map(\.vmid) == [1])
+        #expect(test.state.displacedGuests(byZone: below).map(\.vmid) == [1])
     }
 }

@@ -264,7 +264,7 @@ import Zones
         }
         try send(step(.add, "tv.example.com", .aaaa, [UInt8](repeating: 0xFD, count: 16)))
         var edit = RecordEdit([])
-        edit.keyed = [KeyedRemoval(keyName: "kea")]
+        edit.keyed = [DynamicRecordRemoval(keyName: "kea")]
         edit.keyed[0].untilSeconds = lab.state.clockSeconds + 86_400
         try lab.apply(.advance, after: 30 * 86_400)
         let serials = lab.state.zones.zones.mapValues(\.serial)
@@ -286,7 +286,7 @@ import Zones
             try lease(label, UInt8(number))
         }
         var edit = RecordEdit([])
-        edit.keyed = [KeyedRemoval(keyName: "kea")]
+        edit.keyed = [DynamicRecordRemoval(keyName: "kea")]
         edit.keyed[0].names = [try StateUnderTest.name("tv.example.com")]
         try lab.apply(.editRecords(edit))
         #expect(keyedLabels == ["1", "radio", "radio"])

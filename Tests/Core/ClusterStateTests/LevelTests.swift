@@ -86,7 +86,7 @@ import Zones
         }
         // Nor if this member leads, however often it announces its time.
         for _ in 0..<100 { try cluster.apply(.advance, by: 2, term: 1) }
-        #expect(cluster.state.advancedSeconds <= start + lead)
+        #expect(cluster.state.leaderClockSeconds <= start + lead)
         #expect(cluster.state.guests[guest.guest.id] != nil)
     }
 
@@ -95,11 +95,11 @@ import Zones
         let start = cluster.time
         cluster.time += 90 * 86_400
         try cluster.apply(.advance, by: 1, term: 1)
-        #expect(cluster.state.advancedSeconds == start + lead)
+        #expect(cluster.state.leaderClockSeconds == start + lead)
         try cluster.restart()
         try cluster.apply(.pausePublishing(false), by: 3)
         try cluster.apply(.advance, by: 1, term: 1)
-        #expect(cluster.state.advancedSeconds == cluster.time)
+        #expect(cluster.state.leaderClockSeconds == cluster.time)
         #expect(cluster.state.clockSeconds == cluster.time)
         #expect(
             cluster.state.nextAdvanceSeconds
@@ -109,10 +109,10 @@ import Zones
     @Test func aClockThatStaysBehindHoldsNothingUp() throws {
         var cluster = try ClusterUnderTest()
         try cluster.advance(by: 500)
-        let advanced = cluster.state.advancedSeconds
+        let advanced = cluster.state.leaderClockSeconds
         cluster.time = 5
         try cluster.apply(.advance, by: 2, term: 1)
-        #expect(cluster.state.advancedSeconds == advanced)
+        #expect(cluster.state.leaderClockSeconds == advanced)
         #expect(cluster.state.clockSeconds >= advanced)
     }
 
@@ -161,14 +161,14 @@ import Zones
         try cluster.apply(.claim(claim), by: 1)
         try cluster.restart()
         // The end of the year 9999.
-        #expect(cluster.state.advancedSeconds == 253_402_300_799)
+        #expect(cluster.state.leaderClockSeconds == 253_402_300_799)
     }
 
     @Test func aDeposedLeaderIsNotHeard() throws {
         var cluster = try ClusterUnderTest()
         cluster.settings.providers["powerdns"] = ProviderSettings()
         try cluster.apply(
-            .configure(cluster.settings, ConfigureTerms(isApproved: true)), by: 1)
+            .configure(cluster.settings, ConfigureConditions(isApproved: true)), by: 1)
         let guest = try ClusterUnderTest.report(101, on: "pve1", "10.0.0.1")
         try cluster.apply(.reportGuests([guest]), by: 1)
         let key = try StateUnderTest.key("web101.example.com")

@@ -23,7 +23,7 @@ import Testing
         let removal = try cluster.change(voters: [101, 103])
         #expect(removal.removed.map(\.name) == ["pve2"])
         #expect(cluster.state.memberList.map(\.name) == ["pve1", "pve3"])
-        #expect(cluster.state.foreignReplicas.isEmpty)
+        #expect(cluster.state.replicasWithoutMember.isEmpty)
     }
 
     @Test func aNameHasOneMember() throws {
@@ -32,9 +32,9 @@ import Testing
         let effect = try cluster.join(twin, voters: 4)
         #expect(effect.refusal?.reason == .nameHeld)
         #expect(cluster.state.members[twin.node] == nil)
-        #expect(cluster.state.foreignReplicas == [104])
+        #expect(cluster.state.replicasWithoutMember == [104])
         try cluster.restart()
-        #expect(cluster.state.foreignReplicas == [104])
+        #expect(cluster.state.replicasWithoutMember == [104])
         let again = ClusterUnderTest.member(2, "pve9")
         #expect(try cluster.join(again, voters: 3).refusal == nil)
         #expect(cluster.state.member(named: "pve2")?.node == again.node)

@@ -29,7 +29,7 @@ import Testing
         #expect(!first.isRepeat && first.steps.count == 1)
         _ = try cluster.apply(proposal(2, "b"))
         // The claim is released meanwhile, and the repeated proposal must not bring it back.
-        let release = ClaimSettlement(
+        let release = ClaimAction(
             .release, pool: try #require(Self.pool), key: .token("a"))
         try cluster.apply(.settleClaim(release), by: 1)
         try cluster.restart()
@@ -93,10 +93,10 @@ import Testing
         let last = cluster.state.index
         let digest = cluster.state.digest
         let late = try proposal(1, "a")
-        #expect(throws: ClusterStateError.misplaced(index: last, after: last)) {
+        #expect(throws: ClusterStateError.outOfOrder(index: last, after: last)) {
             try cluster.state.apply(late, index: last)
         }
-        #expect(throws: ClusterStateError.misplaced(index: 1, after: last)) {
+        #expect(throws: ClusterStateError.outOfOrder(index: 1, after: last)) {
             try cluster.state.skip(to: 1)
         }
         #expect(cluster.state.digest == digest)

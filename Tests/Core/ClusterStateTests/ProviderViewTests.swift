@@ -227,7 +227,7 @@ import Zones
     @Test func marksAreKeptThroughARestartAndADeparture() throws {
         var test = try test(try Self.view())
         let key = try StateUnderTest.key("web1.example.com")
-        try test.apply(.keepMarks(provider: Self.outside, [KeptMark(key, text: "\"seal\"")]))
+        try test.apply(.keepMarks(provider: Self.outside, [StoredMark(key, text: "\"seal\"")]))
         try pay(&test)
         try test.apply(.approve(provider: Self.outside, zone: "example.com."))
         try test.restart()
@@ -237,7 +237,7 @@ import Zones
         try test.restart()
         #expect(test.state.marks(for: Self.outside) == [key: "\"seal\""])
         #expect(Array(test.state.abandonedProviders.keys) == [Self.outside])
-        try test.apply(.keepMarks(provider: Self.outside, [KeptMark(key, text: "")]))
+        try test.apply(.keepMarks(provider: Self.outside, [StoredMark(key, text: "")]))
         #expect(test.state.marks(for: Self.outside).isEmpty)
         try test.apply(.forgetProvider(Self.outside))
         #expect(test.state.abandonedProviders.isEmpty)

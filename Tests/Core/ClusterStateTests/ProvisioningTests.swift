@@ -142,7 +142,7 @@ import Zones
         #expect(try make("h1.example.com", "10.0.5.1") == nil)
         #expect(try makePointer("10.0.5.1", "h1.example.com") == nil)
         if isByAddress {
-            _ = try outcome(.freeAddress(ReservationEnd(.key(try mac(99)), in: pool)))
+            _ = try outcome(.freeAddress(ReservationRemoval(.key(try mac(99)), in: pool)))
         }
         try lab.apply(.reportGuests([guest]))
         let found = isByAddress ? "10.0.5.1" : "10.0.5.9"
@@ -194,7 +194,7 @@ import Zones
         // An offer expires; a confirmed reservation does not.
         try lab.apply(.advance, after: 40 * 86_400)
         #expect(lab.state.reservations.count == 1)
-        let end = ReservationEnd(.address(try address("10.0.5.1")), in: pool)
+        let end = ReservationRemoval(.address(try address("10.0.5.1")), in: pool)
         #expect(try outcome(.freeAddress(end)) == nil)
         #expect(try outcome(.freeAddress(end)) == .noClaim)
         #expect(lab.state.claims.isEmpty)
@@ -206,7 +206,7 @@ import Zones
         #expect(try reserve(try mac(2), "10.0.5.1") == .held)
         // A note in an IPAM module does not say whose address it is, and takes only an offer.
         #expect(try reserve(.token("ipam 10.0.5.1"), "10.0.5.1", acceptsOffer: true) == .held)
-        let release = ClaimSettlement(.release, pool: pool, key: try mac(1))
+        let release = ClaimAction(.release, pool: pool, key: try mac(1))
         #expect(try outcome(.settleClaim(release)) == nil)
         let offer = ClaimRequest(pool: pool, key: try mac(1), strategy: .sequential, isOffer: true)
         #expect(try outcome(.claim(offer)) == nil)
@@ -215,9 +215,9 @@ import Zones
             try reserve(.token("ipam 10.0.5.1"), "10.0.5.1", acceptsOffer: true) == .recordsExist)
         #expect(try reserve(try mac(1), "10.0.5.1") == nil)
         // One of the two entries is enough to keep the address.
-        #expect(try outcome(.freeAddress(ReservationEnd(.key(try mac(1)), in: pool))) == nil)
+        #expect(try outcome(.freeAddress(ReservationRemoval(.key(try mac(1)), in: pool))) == nil)
         #expect(lab.state.claim(on: ScopedAddress(try address("10.0.5.1"))) != nil)
-        let note = ReservationEnd(.key(.token("ipam 10.0.5.1")), in: pool)
+        let note = ReservationRemoval(.key(.token("ipam 10.0.5.1")), in: pool)
         #expect(try outcome(.freeAddress(note)) == nil)
         #expect(lab.state.claims.isEmpty)
     }
@@ -247,7 +247,7 @@ import Zones
         let second = try #require(try mac(2).mac)
         #expect(try reserve(.mac(first), "10.0.5.1", related: [second]) == nil)
         #expect(try reserve(.mac(second), "10.0.5.1", related: [first]) == nil)
-        #expect(try outcome(.freeAddress(ReservationEnd(.key(.mac(first)), in: pool))) == nil)
+        #expect(try outcome(.freeAddress(ReservationRemoval(.key(.mac(first)), in: pool))) == nil)
         #expect(lab.state.claim(on: ScopedAddress(try address("10.0.5.1")))?.key == .mac(second))
     }
 
@@ -262,7 +262,7 @@ import Zones
             pool: pool, key: .mac(second), strategy: .exactly(other), isOffer: true)
         #expect(try outcome(.claim(request)) == nil)
         #expect(try reserve(.token("ipam 10.0.5.9"), "10.0.5.9", acceptsOffer: true) == nil)
-        #expect(try outcome(.freeAddress(ReservationEnd(.key(.mac(first)), in: pool))) == nil)
+        #expect(try outcome(.freeAddress(ReservationRemoval(.key(.mac(first)), in: pool))) == nil)
         for text in ["10.0.5.1", "10.0.5.9"] {
             #expect(lab.state.claim(on: ScopedAddress(try address(text))) != nil, "\(text)")
         }

@@ -31,7 +31,7 @@ enum RandomCommands {
                 if index == 0 || random.oneIn(15) {
                     .configure(
                         settings(&random),
-                        ConfigureTerms(isApproved: !random.oneIn(4) || !isAsked))
+                        ConfigureConditions(isApproved: !random.oneIn(4) || !isAsked))
                 } else if random.oneIn(30) {
                     .settleSettings(
                         version: UInt64(random.number(in: 1...6)), isApproved: random.oneIn(2))
@@ -97,7 +97,7 @@ enum RandomCommands {
         let key = random.oneIn(2) ? mac : .token("host\(number)")
         if random.oneIn(4) {
             return .settleClaim(
-                ClaimSettlement(random.oneIn(2) ? .confirm : .release, pool: pool, key: key))
+                ClaimAction(random.oneIn(2) ? .confirm : .release, pool: pool, key: key))
         }
         let strategy: ClaimStrategy =
             switch random.number(in: 0...6) {

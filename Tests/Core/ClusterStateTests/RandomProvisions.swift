@@ -18,7 +18,8 @@ enum RandomProvisions {
         let pool = ClaimPool(subnet)
         return switch random.number(in: 0...5) {
         case 0:
-            .freeAddress(ReservationEnd(random.oneIn(2) ? .key(key) : .address(address), in: pool))
+            .freeAddress(
+                ReservationRemoval(random.oneIn(2) ? .key(key) : .address(address), in: pool))
         case 1, 2:
             .reserveAddress(
                 Reservation(pool: pool, key: key, address: address, requester: "foreman"),

@@ -21,7 +21,7 @@ enum RandomStatics {
         case 3:
             .removeZone(ZoneRemoval(name(&random), withRecords: !random.oneIn(3)))
         case 4:
-            .reverseZone(ZoneReversal(name(&random), takesNames: random.oneIn(2)))
+            .reverseZone(ZoneUndo(name(&random), takesNames: random.oneIn(2)))
         default: edit(&random)
         }
     }

@@ -19,7 +19,7 @@ import Zones
     private func commands(restoring lost: ReplicatedState) -> [Command.Body] {
         var backup = lost
         backup.trimForBackup()
-        backup.handOver(to: Self.successor, keys: [:])
+        backup.prepareRestore(into: Self.successor, keys: [:])
         return backup.restoringCommands(as: 1)
     }
 
@@ -108,12 +108,12 @@ import Zones
         func apply(_ body: Command.Body) throws {
             _ = try state.apply(Command(body, atSeconds: lost.time))
         }
-        try apply(.configure(settings, ConfigureTerms(isApproved: true)))
+        try apply(.configure(settings, ConfigureConditions(isApproved: true)))
         try apply(.approve(provider: "netbox", zone: "pve"))
         try restore(lost.state, into: &state)
         #expect(!state.isApproved(ipamServer: "netbox"))
         state = try ReplicatedState(snapshot: state.snapshot())
-        try apply(.configure(settings, ConfigureTerms(isApproved: true)))
+        try apply(.configure(settings, ConfigureConditions(isApproved: true)))
         #expect(state.isApproved(ipamServer: "netbox"))
     }
 
@@ -208,7 +208,7 @@ import Zones
         try restore(lost.state, into: &state)
         for report in reports[1...] { try see(report, in: &state) }
         #expect(
-            state.guests.keys.sorted().map { state.namelessness(of: $0)?.cause } == [
+            state.guests.keys.sorted().map { state.missingName(of: $0)?.cause } == [
                 .chosen, .taken,
             ])
         try see(try lost.report(104, "g1", "10.0.0.4"), in: &state)
@@ -226,7 +226,7 @@ import Zones
             #expect(Set(state.zones.contents) == Set(lost.zones.contents))
             #expect(Set(state.claims) == Set(lost.claims))
             #expect(Set(state.reservations) == Set(lost.reservations))
-            #expect(state.provisionNotes == lost.provisionNotes)
+            #expect(state.provisionMetadata == lost.provisionMetadata)
             #expect(state.settings == lost.settings && state.markingCluster == lost.cluster)
             #expect(state.isPublishingPaused == lost.isPublishingPaused)
             for (name, ledger) in lost.providers {
@@ -296,10 +296,10 @@ import Zones
         var state = try newCluster(atSeconds: lost.time)
         let commands = commands(restoring: lost.state)
         for body in commands.dropLast() { _ = try state.apply(Command(body, atSeconds: lost.time)) }
-        _ = try state.apply(Command(.advance, atSeconds: lost.time + BackupStage.lifeSeconds))
+        _ = try state.apply(Command(.advance, atSeconds: lost.time + StagedBackup.timeoutSeconds))
         #expect(throws: ClusterStateError.refused(.backupLost)) {
             try state.apply(Command(commands[commands.count - 1], atSeconds: lost.time))
         }
-        #expect(state.guests.isEmpty && state.backupStage == nil)
+        #expect(state.guests.isEmpty && state.stagedBackup == nil)
     }
 }

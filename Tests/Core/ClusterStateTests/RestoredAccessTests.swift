@@ -42,7 +42,7 @@ import Zones
         var backup = saved
         backup.trimForBackup()
         backup.dropKeys(removedIn: lab.state)
-        backup.handOver(to: try #require(lab.state.cluster), keys: [:])
+        backup.prepareRestore(into: try #require(lab.state.cluster), keys: [:])
         for body in backup.restoringCommands(as: 1) { try lab.apply(body) }
         try lab.restart()
     }

@@ -146,11 +146,12 @@ import Zones
         var cluster = try cluster()
         try cluster.apply(
             .keepSecret(SecretOffer(id: 1, copies: [copy(1)])), by: 1, term: 1)
-        let sealed = [SealedForm.number, 0, 0, 0, 0, 0, 0, 0, 1] + [UInt8](repeating: 9, count: 40)
+        let sealed =
+            [SealedHeader.formatByte, 0, 0, 0, 0, 0, 0, 0, 1] + [UInt8](repeating: 9, count: 40)
         let key = ZoneKey(
             tag: 1, role: .combined, algorithm: .ecdsaP256, publicKey: [1],
             sealedPrivateKey: sealed, createdSeconds: 1, stage: .active)
-        let order = SigningOrder(
+        let order = SigningRequest(
             try StateUnderTest.name("example.com"), policy: SigningPolicy(), keys: [key], base: 0)
         #expect(try cluster.apply(.signZone(order), by: 1) == .done)
         for id in 2...12 {

@@ -35,7 +35,7 @@ import Zones
         var settings = cluster.settings
         settings.naming.zones.append(try StateUnderTest.name("example.net"))
         settings.zones.times.guest = 120
-        let outcome = try cluster.apply(.configure(settings, ConfigureTerms(base: 1)), by: 2)
+        let outcome = try cluster.apply(.configure(settings, ConfigureConditions(base: 1)), by: 2)
         #expect(outcome == .settings(version: 2, heldNames: 0))
         #expect(cluster.state.settings == settings)
         // A zone without names can be removed as well.
@@ -48,7 +48,7 @@ import Zones
         var cluster = try ClusterUnderTest()
         var first = ClusterSettings()
         first.naming.zones = [try StateUnderTest.name(apex)]
-        try cluster.apply(.configure(first, ConfigureTerms(isApproved: true)), by: 1)
+        try cluster.apply(.configure(first, ConfigureConditions(isApproved: true)), by: 1)
         let host = Host(name: "pve9", addresses: [try #require(IPAddress("10.0.0.9"))])
         try cluster.apply(.reportHosts([host]), by: 1)
         let name = try StateUnderTest.name("pve9.\(apex)")
@@ -86,9 +86,9 @@ import Zones
         settings.naming.zones = [try StateUnderTest.name("example.net")]
         settings.naming.mappings[0].domain = settings.naming.zones[0]
         try cluster.apply(.configure(settings), by: 2)
-        #expect(cluster.state.successors(of: [old, new]) == [old: new])
+        #expect(cluster.state.pendingRenames(of: [old, new]) == [old: new])
         try cluster.apply(.configure(withoutNetworks()), by: 2)
-        #expect(cluster.state.successors(of: [old, new]).isEmpty)
+        #expect(cluster.state.pendingRenames(of: [old, new]).isEmpty)
     }
 
     /// Later guests of the same name do not have it, and would get none by the new settings.
@@ -106,7 +106,7 @@ import Zones
         try cluster.apply(.configure(settings), by: 2)
         let old = try StateUnderTest.name("web101.example.com")
         let new = try StateUnderTest.name("web101.example.net")
-        #expect(cluster.state.successors(of: [old]) == [old: new])
+        #expect(cluster.state.pendingRenames(of: [old]) == [old: new])
     }
 
     @Test mutating func whatWaitsMayBeWithdrawnOrReplaced() throws {
@@ -117,7 +117,7 @@ import Zones
         #expect(cluster.state.pendingSettings?.version == 3)
         // The former settings again: nothing waits any more.
         let outcome = try cluster.apply(
-            .configure(cluster.settings, ConfigureTerms(base: 3)), by: 2)
+            .configure(cluster.settings, ConfigureConditions(base: 3)), by: 2)
         #expect(outcome == .settings(version: 4, heldNames: 0))
         #expect(cluster.state.pendingSettings == nil)
     }
@@ -155,13 +155,13 @@ import Zones
     @Test mutating func nobodyUndoesAnUnseenChange() throws {
         var settings = cluster.settings
         settings.zones.times.guest = 120
-        try cluster.apply(.configure(settings, ConfigureTerms(base: 1)), by: 1)
+        try cluster.apply(.configure(settings, ConfigureConditions(base: 1)), by: 1)
         settings.zones.times.guest = 90
-        let late = try cluster.apply(.configure(settings, ConfigureTerms(base: 1)), by: 2)
+        let late = try cluster.apply(.configure(settings, ConfigureConditions(base: 1)), by: 2)
         #expect(late.refusal == .settingsConflict(version: 2))
         // Waiting settings count as a version too.
         try cluster.apply(.configure(withoutNetworks()), by: 1)
-        let unseen = try cluster.apply(.configure(settings, ConfigureTerms(base: 2)), by: 2)
+        let unseen = try cluster.apply(.configure(settings, ConfigureConditions(base: 2)), by: 2)
         #expect(unseen.refusal == .settingsConflict(version: 3))
         #expect(cluster.state.settings.zones.times.guest == 120)
     }

@@ -19,7 +19,7 @@ import Zones
     private mutating func addGuests() throws {
         cluster.settings.providers["powerdns"] = ProviderSettings()
         try cluster.apply(
-            .configure(cluster.settings, ConfigureTerms(isApproved: true)), by: 1)
+            .configure(cluster.settings, ConfigureConditions(isApproved: true)), by: 1)
         try cluster.apply(
             .reportGuests((101...110).map { try report($0) }), by: 1)
     }
@@ -37,8 +37,8 @@ import Zones
             createdSeconds: ClusterUnderTest.start, stage: stage)
     }
 
-    private var order: SigningOrder {
-        SigningOrder(apex, policy: SigningPolicy(), keys: [Self.key()], base: 0)
+    private var order: SigningRequest {
+        SigningRequest(apex, policy: SigningPolicy(), keys: [Self.key()], base: 0)
     }
 
     private var soaKey: RecordSetKey { RecordSetKey(owner: apex, type: .soa) }
@@ -218,32 +218,33 @@ import Zones
     }
 
     @Test mutating func ordersAreCheckedAndCompared() throws {
-        func refusal(_ order: SigningOrder) throws -> Refusal.Reason? {
+        func refusal(_ order: SigningRequest) throws -> Refusal.Reason? {
             try cluster.apply(.signZone(order), by: 2).refusal?.reason
         }
         let policy = SigningPolicy()
         let other = try StateUnderTest.name("example.org")
         #expect(
-            try refusal(SigningOrder(other, policy: policy, keys: [Self.key()], base: 0))
+            try refusal(SigningRequest(other, policy: policy, keys: [Self.key()], base: 0))
                 == .noSuchZone)
         #expect(
-            try refusal(SigningOrder(apex, policy: policy, keys: [], base: 0)) == .unusableSigning)
+            try refusal(SigningRequest(apex, policy: policy, keys: [], base: 0)) == .unusableSigning
+        )
         #expect(
             try refusal(
-                SigningOrder(apex, policy: policy, keys: [Self.key(), Self.key()], base: 0))
+                SigningRequest(apex, policy: policy, keys: [Self.key(), Self.key()], base: 0))
                 == .unusableSigning)
         #expect(
             try refusal(
-                SigningOrder(apex, policy: policy, keys: [Self.key(octets: 5_000)], base: 0))
+                SigningRequest(apex, policy: policy, keys: [Self.key(octets: 5_000)], base: 0))
                 == .unusableSigning)
         #expect(
             try refusal(
-                SigningOrder(apex, policy: policy, keys: [Self.key(stage: .presigning)], base: 0))
+                SigningRequest(apex, policy: policy, keys: [Self.key(stage: .presigning)], base: 0))
                 == .unusableSigning)
         #expect(try refusal(order) == nil)
         // The same order again is based on a former version.
         #expect(try refusal(order) == .signingChanged)
-        let more = SigningOrder(
+        let more = SigningRequest(
             apex, policy: policy, keys: [Self.key(), Self.key(tag: 8)], base: 1)
         #expect(try refusal(more) == nil)
         #expect(cluster.state.zones.signed[apex]?.keys.map(\.tag) == [7, 8])
@@ -275,7 +276,7 @@ import Zones
         try signAll()
         cluster.settings.zones.times.guest = 77
         let seen = try changes(
-            of: .configure(cluster.settings, ConfigureTerms(isApproved: true)))
+            of: .configure(cluster.settings, ConfigureConditions(isApproved: true)))
         guard case .drafted(let draft)? = seen.first(where: { $0.apex == apex }) else {
             Issue.record("\(seen)")
             return
@@ -292,13 +293,13 @@ import Zones
         let naming = cluster.settings.naming
         cluster.settings.naming.zones = [try StateUnderTest.name("example.net")]
         cluster.settings.naming.mappings = []
-        _ = try changes(of: .configure(cluster.settings, ConfigureTerms(isApproved: true)))
+        _ = try changes(of: .configure(cluster.settings, ConfigureConditions(isApproved: true)))
         #expect(cluster.state.zones.zones[apex] == nil)
         #expect(cluster.state.zones.signed[apex]?.sets.isEmpty == true)
         #expect(cluster.state.zones.signed[apex]?.keys.map(\.tag) == [7])
         try cluster.restart()
         cluster.settings.naming = naming
-        _ = try changes(of: .configure(cluster.settings, ConfigureTerms(isApproved: true)))
+        _ = try changes(of: .configure(cluster.settings, ConfigureConditions(isApproved: true)))
         #expect(cluster.state.zones.signed[apex]?.open.isEmpty == false)
         #expect(cluster.state.zones.isServedSigned(apex) == false)
         _ = try publish(try publication())

@@ -70,7 +70,7 @@ private struct Comparison {
             // Where to look for addresses; one that has none any more does no harm.
             "zones.index.routingDomains",
             // Of a refusal only the reason is kept. The snapshots' bytes compare the rest.
-            "ledgers.entries.outcomes",
+            "proposalLedgers.entries.outcomes",
         ],
         unordered: [
             "zones.index.claimants", "zones.index.places", "entries.addressesByName",

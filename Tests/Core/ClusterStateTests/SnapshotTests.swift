@@ -14,7 +14,7 @@ import Zones
         }
         cluster.settings.providers["powerdns"] = ProviderSettings()
         try cluster.apply(
-            .configure(cluster.settings, ConfigureTerms(isApproved: true)), by: 1)
+            .configure(cluster.settings, ConfigureConditions(isApproved: true)), by: 1)
         try cluster.apply(.reportGuests(reports), by: 1)
         let pool = ClaimPool(try #require(CIDR("10.0.0.0/24")))
         for number in 0..<5 {

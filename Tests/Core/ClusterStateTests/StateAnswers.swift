@@ -14,12 +14,12 @@ struct StateAnswers {
     private let nextDueSeconds: UInt64?
     private let wanted: [String: [RecordSetKey: RecordSet]]
     private let addresses: [ScopedAddress: AddressEntry]
-    private let conflicts: [UseConflict]
+    private let conflicts: [AddressUseConflict]
     private let duplicates: [DuplicateAddress]
     private let deviceConflicts: [DeviceConflict]
     private let publication: [GuestID: ReplicatedState.PublicationStatus?]
-    private let namelessness: [GuestID: Namelessness?]
-    private let entries: Set<OwnEntry>
+    private let namelessness: [GuestID: MissingName?]
+    private let entries: Set<ManualEntry>
     private let networks: [KnownNetwork]
 
     init(_ state: ReplicatedState) {
@@ -41,8 +41,8 @@ struct StateAnswers {
         duplicates = state.duplicateAddresses
         deviceConflicts = state.deviceConflicts(isListening: true, atSeconds: state.clockSeconds)
         publication = state.guests.mapValues { state.publicationStatus(of: $0.guest.id) }
-        namelessness = state.guests.mapValues { state.namelessness(of: $0.guest.id) }
-        entries = Set(state.ownEntries)
+        namelessness = state.guests.mapValues { state.missingName(of: $0.guest.id) }
+        entries = Set(state.manualEntries)
         networks = state.networks.all()
     }
 }

@@ -30,7 +30,7 @@ struct StateUnderTest {
         settings.graceSeconds = 0
         change(&settings)
         try apply(.found(Self.cluster))
-        try apply(.configure(settings, ConfigureTerms(isApproved: true)))
+        try apply(.configure(settings, ConfigureConditions(isApproved: true)))
     }
 
     static func name(_ text: String) throws -> DomainName { try #require(DomainName(text)) }
@@ -46,7 +46,7 @@ struct StateUnderTest {
 
     mutating func configure(_ change: (inout ClusterSettings) -> Void) throws {
         change(&settings)
-        try apply(.configure(settings, ConfigureTerms(isApproved: true)))
+        try apply(.configure(settings, ConfigureConditions(isApproved: true)))
     }
 
     /// Replaces the state by one from its snapshot.

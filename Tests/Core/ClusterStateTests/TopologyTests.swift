@@ -117,7 +117,7 @@ import Testing
         report.guest.interfaces.append(report.guest.interfaces[0])
         report.guest.interfaces[1].key = "net1"
         let state = try Self.state([report, Self.guest(101, isRunning: false)])
-        #expect(state.duplicateAddresses.map(\.isInUseTwice) == [false])
+        #expect(state.duplicateAddresses.map(\.isUsedByRunningGuests) == [false])
     }
 
     @Test func addressesOfSeveralGuestsAreFound() throws {
@@ -128,7 +128,7 @@ import Testing
             Self.guest(103, mac: "bc:24:11:00:00:03", address: "10.0.0.6/24"),
         ])
         let found = state.duplicateAddresses
-        #expect(found.map(\.isInUseTwice) == [false, true])
+        #expect(found.map(\.isUsedByRunningGuests) == [false, true])
         #expect(found.map { $0.holders.map(\.guest.vmid) } == [[100, 102], [100, 101]])
     }
 }

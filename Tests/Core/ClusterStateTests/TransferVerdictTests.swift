@@ -59,10 +59,10 @@ import Zones
             createdSeconds: ClusterUnderTest.start, stage: .active)
         try apply(
             settle(.allowed),
-            .signZone(SigningOrder(apex, policy: SigningPolicy(), keys: [key], base: 0)),
+            .signZone(SigningRequest(apex, policy: SigningPolicy(), keys: [key], base: 0)),
             to: &backup)
         let successor = ClusterID(high: 2, low: 2)
-        backup.handOver(to: successor, keys: [:])
+        backup.prepareRestore(into: successor, keys: [:])
         var state = try newCluster(successor)
         try apply(settle(verdict), to: &state)
         for body in backup.restoringCommands(as: 1) { try apply(body, to: &state) }

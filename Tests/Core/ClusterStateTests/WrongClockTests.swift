@@ -29,9 +29,10 @@ import Testing
         try report(by: 1, in: &cluster)
         try cluster.apply(.turnClockBack, by: 1, term: 1)
         #expect(
-            cluster.state.advancedSeconds == ClusterUnderTest.start + lead, "one clock is not most")
+            cluster.state.leaderClockSeconds == ClusterUnderTest.start + lead,
+            "one clock is not most")
         try report(by: 2, in: &cluster)
-        #expect(cluster.state.hasLeapt(over: cluster.time))
+        #expect(cluster.state.hasClockJumped(over: cluster.time))
         try cluster.apply(.turnClockBack, by: 1, term: 1)
         try cluster.restart()
         #expect(
@@ -47,6 +48,6 @@ import Testing
     @Test func clocksThatAreBehindExplainNoLeap() throws {
         var cluster = try ClusterUnderTest()
         try cluster.advance(by: 36_000)
-        #expect(!cluster.state.hasLeapt(over: ClusterUnderTest.start - Self.year))
+        #expect(!cluster.state.hasClockJumped(over: ClusterUnderTest.start - Self.year))
     }
 }

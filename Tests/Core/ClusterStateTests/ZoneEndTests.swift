@@ -39,7 +39,7 @@ import Zones
     @Test mutating func oneThatIsBroughtBackStays() throws {
         try add(endingAfter: 60)
         try test.apply(.advance, after: 60)
-        try test.apply(.reverseZone(ZoneReversal(apex, takesNames: false)))
+        try test.apply(.reverseZone(ZoneUndo(apex, takesNames: false)))
         try test.apply(.advance, after: 60)
         #expect(isThere && test.state.staticSets(in: apex) == [redirection])
     }

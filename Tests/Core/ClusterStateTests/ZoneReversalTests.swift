@@ -26,7 +26,7 @@ import Zones
     }
 
     private mutating func undo(takesNames: Bool = false) throws {
-        try test.apply(.reverseZone(ZoneReversal(apex, takesNames: takesNames)))
+        try test.apply(.reverseZone(ZoneUndo(apex, takesNames: takesNames)))
     }
 
     private var given: Set<RecordSet> { Set(test.state.staticSets(in: apex)) }
@@ -41,7 +41,7 @@ import Zones
         #expect(given == Set(former))
         try undo()
         #expect(given == Set(latter))
-        #expect(test.state.reversibleVersion(of: apex) == test.state.index)
+        #expect(test.state.undoableVersion(of: apex) == test.state.index)
     }
 
     /// A small file is imported as an edit of records.
@@ -66,7 +66,7 @@ import Zones
         let added = try address("e", 97)
         try test.apply(
             .editRecords(RecordEdit([edited, again, added].map { .init($0.key, $0) })))
-        let plan = try #require(test.state.reversal(of: apex, takesNames: false))
+        let plan = try #require(test.state.zoneUndoPlan(of: apex, takesNames: false))
         #expect(plan.kept.map(\.key) == [edited.key, again.key])
         #expect(plan.kept.allSatisfy { $0.reason == .edited })
         try undo()
@@ -106,7 +106,7 @@ import Zones
         try undo()
         let added = try address("b", 2)
         try test.apply(.editRecords(RecordEdit([.init(added.key, added)])))
-        let plan = try #require(test.state.reversal(of: apex, takesNames: false))
+        let plan = try #require(test.state.zoneUndoPlan(of: apex, takesNames: false))
         #expect(plan.kept.map(\.reason) == [.zoneInUse])
         try undo()
         #expect(given == [added])
@@ -120,9 +120,9 @@ import Zones
         try test.apply(.editRecords(RecordEdit([.init(printer.key, printer)])))
         try test.apply(.removeZone(ZoneRemoval(home, withRecords: true)))
         try test.add(1..<2)
-        let plan = try #require(test.state.reversal(of: home, takesNames: false))
+        let plan = try #require(test.state.zoneUndoPlan(of: home, takesNames: false))
         #expect(plan.kept.map(\.reason) == [.ofGuest(1)])
-        try test.apply(.reverseZone(ZoneReversal(home)))
+        try test.apply(.reverseZone(ZoneUndo(home)))
         #expect(try test.lookUp("web1.example.com") == ["10.0.0.2"])
     }
 
@@ -139,7 +139,7 @@ import Zones
         for apex in apexes {
             try test.apply(.importZone(ZoneImport(apex, zone: StaticZone())))
         }
-        let kept = apexes.filter { test.state.reversibleVersion(of: $0) != nil }
+        let kept = apexes.filter { test.state.undoableVersion(of: $0) != nil }
         #expect(kept == Array(apexes.suffix(16)))
     }
 }

@@ -55,14 +55,16 @@ extension AddressClaims {
     /// Whether another's device was seen at the claim's address, other than through proxy ARP.
     private func isDevices(_ claim: Claim) async -> Bool {
         await stateStore.read { state in
-            guard let seen = state.addressTable.sighting(against: claim) else { return false }
+            guard let seen = state.addressTable.sighting(conflictingWith: claim) else {
+                return false
+            }
             return !state.mayBeProxy(seen, at: claim.scopedAddress)
         }
     }
 
     /// Transfers the claim to the device that answers, so that nobody else gets the address.
     private func giveUp(_ claim: Claim) async throws(ClaimFailure) {
-        let release = ClaimSettlement(
+        let release = ClaimAction(
             .release, pool: claim.pool, key: claim.key, grantedAtIndex: claim.grantedAtIndex)
         let holder = ClaimRequest(
             pool: claim.pool, key: .foreignDevice(at: claim.address),

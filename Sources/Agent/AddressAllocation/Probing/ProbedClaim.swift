@@ -208,7 +208,7 @@ package struct ProbedClaim {
     {
         let claim = next.claim
         let seen = await claims.stateStore.read { [proxy, isDryRun] state -> Device? in
-            guard let seen = state.addressTable.sighting(against: claim) else { return nil }
+            guard let seen = state.addressTable.sighting(conflictingWith: claim) else { return nil }
             // A dry run cannot find out whether it is proxy ARP.
             let isProxy =
                 isDryRun
@@ -282,10 +282,12 @@ package struct ProbedClaim {
             await claims.stateStore.read({ $0.guests(using: claim.scopedAddress).isEmpty })
         else { return nil }
         if let answer = await foreignAnswer(at: claim) { return .answers(answer.mac) }
-        if let seen = await claims.stateStore.read({ $0.addressTable.sighting(against: claim) }) {
+        if let seen = await claims.stateStore.read({
+            $0.addressTable.sighting(conflictingWith: claim)
+        }) {
             return .seen(seen)
         }
-        guard request.isChosenHere, case .impossible(let reason) = results[claim.address] else {
+        guard request.isAutomatic, case .impossible(let reason) = results[claim.address] else {
             return nil
         }
         return .notProbed(reason: reason)
@@ -305,7 +307,7 @@ package struct ProbedClaim {
         let report = await claims.stateStore.read { [pool = request.pool] state in
             let state = copy state
             let others = devices.filter {
-                !state.isGuests($0.mac, at: ScopedAddress($0.address, in: pool.routingDomain))
+                !state.isGuestMAC($0.mac, at: ScopedAddress($0.address, in: pool.routingDomain))
             }
             let report = DeviceReport(others, in: pool, wasAsked: true)
             return state.isChange(report, atSeconds: now) ? report : nil

@@ -54,7 +54,7 @@ struct ProxySurvey: Sendable {
         return (0...gaps).map { place in
             let offset = gaps == 0 ? 0 : span / gaps * place + span % gaps * place / gaps
             return pool.space.address(numbers.lowerBound + offset)
-        }.filter { !table.isHostsOrGuests(ScopedAddress($0, in: pool.routingDomain)) }
+        }.filter { !table.belongsToHostOrGuest(ScopedAddress($0, in: pool.routingDomain)) }
     }
 
     /// Whether an answer with this MAC address is from such a machine.

@@ -3,8 +3,8 @@ import ConfigurationFiles
 
 extension SettingsProposer? {
     /// What this host's settings say of networks, beside what the cluster knows.
-    package var networkFile: NetworkFile {
-        var file = NetworkFile()
+    package var networkFile: LocalNetworkSettings {
+        var file = LocalNetworkSettings()
         let configuration = self?.loaded.configuration
         file.path = settingsPath
         file.foreman = configuration?.smartProxy?.networks ?? []

@@ -90,7 +90,10 @@ struct LeaderTasks: Sendable {
     ) async throws(StateStoreError) {
         let now = WallClock.nowSeconds()
         let (isAhead, hasLeapt, former) = await stateStore.read { state in
-            (state.isAhead(ofAgreed: now), state.hasLeapt(over: now), state.advancedSeconds)
+            (
+                state.isAhead(ofAgreed: now), state.hasClockJumped(over: now),
+                state.leaderClockSeconds
+            )
         }
         aheadSince = isAhead ? aheadSince ?? .now : nil
         guard let aheadSince else { return }
@@ -160,7 +163,7 @@ struct LeaderTasks: Sendable {
         let status = try await replica.status()
         guard status.role == .leader else { return false }
         let (members, foreign, level, voting) = await stateStore.read {
-            ($0.members, $0.foreignReplicas, $0.level, $0.voters)
+            ($0.members, $0.replicasWithoutMember, $0.level, $0.voters)
         }
         let silent = silences.record(
             members.values.map(\.replica).filter { !takesPart($0, status) }, at: .now)

@@ -244,7 +244,7 @@ package final class SettingsProposer: Sendable {
         guard isKnown, isLeader || awaited != nil else { return nil }
         let whole = ClusterSettings(loaded.configuration)
         let candidate = await stateStore.read { state -> Candidate? in
-            let settings = state.rules.readable(whole)
+            let settings = state.rules.compatibleSettings(whole)
             let isOwn = isLeader && (loaded.isShared || state.members.count <= 1)
             let isAwaited = awaited == state.fileSettings && settings == whole
             // Proposing what is in force drops settings that wait for approval.

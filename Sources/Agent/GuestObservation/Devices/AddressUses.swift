@@ -81,11 +81,11 @@ struct AddressUses: Sendable {
         on node: String, everywhere: Bool, in state: ReplicatedState, atSeconds now: UInt64
     ) -> [Finding] {
         (everywhere ? Array(uses.keys) : Array(fresh.keys)).flatMap { address in
-            let holder = state.soleUser(of: address)
+            let holder = state.exclusiveHolder(of: address)
             return (uses[address] ?? [:]).keys.compactMap { mac -> Finding? in
                 let isFresh = fresh[address]?.contains(mac) ?? false
                 guard isFresh || holder != nil, !Self.isLeftToOthers(holder, than: node, state),
-                    now > (state.destroyedSeconds(of: mac) ?? 0) + Device.hearingDelaySeconds,
+                    now > (state.destroyedSeconds(of: mac) ?? 0) + Device.reportDelaySeconds,
                     var found = finding(of: mac, at: address, on: node, holder, state, now)
                 else { return nil }
                 if found.device.conflict != nil, !DeviceAsker.all(for: address, in: state).isEmpty {
@@ -103,7 +103,7 @@ struct AddressUses: Sendable {
         fresh.flatMap { address, macs in macs.compactMap { sighting(of: $0, at: address, state) } }
             .filter { found in
                 guard
-                    let table = SightingIntake(state).table(
+                    let table = SightingClassifier(state).table(
                         ofGuests: found.device, in: found.pool, atSeconds: now)
                 else { return false }
                 return table.isChange(found.device, in: found.pool, atSeconds: now) ?? true
@@ -120,7 +120,7 @@ struct AddressUses: Sendable {
         guard let use = uses[address]?[mac] else { return nil }
         var seen = Device(address.address, mac: mac, isReply: use.isReply)
         seen.port = Self.port(of: mac, at: address, heardOn: use.port, node, state)
-        return Finding(pool: use.pool, device: seen, isForeign: !state.isOnGuest(mac))
+        return Finding(pool: use.pool, device: seen, isForeign: !state.isGuestNIC(mac))
     }
 
     /// The port to report. It counts only for the guest's own MAC address, or for a made-up one
@@ -151,11 +151,12 @@ struct AddressUses: Sendable {
     ) -> [Finding] {
         answers.compactMap { answer in
             let address = ScopedAddress(answer.address)
-            let holder = state.soleUser(of: address)
+            let holder = state.exclusiveHolder(of: address)
             if let found = sighting(of: answer.mac, at: address, state),
-                SightingIntake(state).table(ofGuests: found.device, in: found.pool, atSeconds: now)
+                SightingClassifier(state).table(
+                    ofGuests: found.device, in: found.pool, atSeconds: now)
                     != nil
-                    || holder == nil && SightingIntake(state).isTakenForDevice(answer.mac)
+                    || holder == nil && SightingClassifier(state).countsAsDevice(answer.mac)
             {
                 return found
             }
@@ -170,7 +171,7 @@ struct AddressUses: Sendable {
 
     /// A host knows best what belongs to itself and to its guests.
     private static func isLeftToOthers(
-        _ holder: SoleUser?, than node: String, _ state: ReplicatedState
+        _ holder: ExclusiveHolder?, than node: String, _ state: ReplicatedState
     ) -> Bool {
         switch holder {
         case .host(let name): name != node
@@ -180,11 +181,12 @@ struct AddressUses: Sendable {
     }
 
     private func finding(
-        of mac: MACAddress, at address: ScopedAddress, on node: String? = nil, _ holder: SoleUser?,
+        of mac: MACAddress, at address: ScopedAddress, on node: String? = nil,
+        _ holder: ExclusiveHolder?,
         _ state: ReplicatedState, _ now: UInt64
     ) -> Finding? {
         guard let use = uses[address]?[mac], Self.isRecent(use, now),
-            !state.isGuests(mac, at: address),
+            !state.isGuestMAC(mac, at: address),
             var found = sighting(of: mac, at: address, on: node, state)
         else { return nil }
         let holdersUse = holder?.mac.flatMap { uses[address]?[$0] }

@@ -25,7 +25,7 @@ struct BridgeNetworks: Sendable {
 
         /// Whether the network could be on the frame's bridge and VLAN, given what is known of it.
         func mayBeAt(_ sighting: BridgeSighting, on bridge: String) -> Bool {
-            guard known.isPlaced else {
+            guard known.hasKnownPorts else {
                 let isDeclared = known.isDeclared || known.network.zone != nil
                 return !isDeclared || bridges.isEmpty || bridges.contains(bridge)
             }

@@ -93,7 +93,7 @@ struct PortRoute: Sendable {
         let known = networks.first { $0.network.pool == inquiry.pool }
         link = BridgeOrders.Scan.port(of: inquiry.guest, key: nic.key)
         // With a prefix that is only a guess, the network's address may be a device's.
-        let isCertain = known.map { $0.hasStatedPrefix || !$0.ports.isEmpty } ?? false
+        let isCertain = known.map { $0.hasConfiguredPrefix || !$0.ports.isEmpty } ?? false
         let subnet = inquiry.pool.subnet
         senders =
             [ARPRequest.dummySender]

@@ -51,7 +51,7 @@ actor SightingWatch {
             guard state.index != index, !node.isEmpty else { return nil }
             let state = copy state
             let sightings = SightingBehindGuest.all(in: state, atSeconds: now) {
-                $0.node == node && state.mayListen(to: $0.id.vmid)
+                $0.node == node && state.mayCaptureTraffic(of: $0.id.vmid)
             }
             return (state.index, sightings)
         }

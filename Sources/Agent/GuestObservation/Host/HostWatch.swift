@@ -201,7 +201,8 @@ package struct HostWatch: Sendable {
         let vms = view.withValues {
             $0.picture.guests.values.filter { $0.kind == .qemu }.map(\.vmid)
         }
-        return await stateStore.read { state in Set(vms.filter { state.mayListen(to: $0) }) }
+        return await stateStore.read { state in Set(vms.filter { state.mayCaptureTraffic(of: $0) })
+        }
     }
 
     /// Returns the guests to report even though the observer saw no change. After a new feature

@@ -173,7 +173,7 @@ extension HostList {
 
     /// Exports entries as CSV that imports again without change. The columns of routing domains,
     /// aliases and links are there only if an entry needs them.
-    package static func text(of entries: [OwnEntry]) -> String {
+    package static func text(of entries: [ManualEntry]) -> String {
         let areNeeded: [Bool] = [
             entries.contains { $0.address.routingDomain != .global },
             entries.contains { !$0.aliases.isEmpty }, entries.contains { $0.link != nil },

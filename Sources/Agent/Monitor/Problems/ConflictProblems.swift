@@ -15,9 +15,10 @@ extension ReplicatedState {
     }
 
     private func problems(
-        of conflicts: [UseConflict], _ code: ProblemCode, as problem: (UseConflict) -> Problem
+        of conflicts: [AddressUseConflict], _ code: ProblemCode,
+        as problem: (AddressUseConflict) -> Problem
     ) -> [Problem] {
-        let items = { (conflict: UseConflict) in
+        let items = { (conflict: AddressUseConflict) in
             Set(conflict.guests.compactMap(\.guest)).sorted().map {
                 "\($0) \(conflict.address.address)"
             }
@@ -31,11 +32,11 @@ extension ReplicatedState {
         }
     }
 
-    private func running(in conflict: UseConflict) -> [GuestID] {
+    private func running(in conflict: AddressUseConflict) -> [GuestID] {
         conflict.guests.compactMap(\.guest).filter { guests[$0]?.guest.runState == .running }
     }
 
-    private func error(about conflict: UseConflict) -> Problem {
+    private func error(about conflict: AddressUseConflict) -> Problem {
         let ids = conflict.answering.compactMap(\.guest)
         guard ids.count > 1 else {
             return Problem(
@@ -74,7 +75,7 @@ extension ReplicatedState {
 
     /// The notice about a guest that duplicates another's address on a bridge without an uplink,
     /// where the two cannot collide; `nil` if the conflict has no such guest.
-    private func copyNotice(about conflict: UseConflict) -> Problem? {
+    private func copyNotice(about conflict: AddressUseConflict) -> Problem? {
         let holder = addressTable.entry(of: conflict.address).holder
         guard let copy = conflict.isolated.last(where: { $0 != holder }) ?? conflict.isolated.last,
             let id = copy.guest
@@ -95,7 +96,7 @@ extension ReplicatedState {
             ])
     }
 
-    private func notice(about conflict: UseConflict) -> Problem {
+    private func notice(about conflict: AddressUseConflict) -> Problem {
         if let notice = copyNotice(about: conflict) { return notice }
         let running = running(in: conflict)
         let first = conflict.answering.first?.guest ?? running[0]

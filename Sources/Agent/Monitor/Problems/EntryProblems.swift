@@ -23,10 +23,10 @@ struct EntryProblems {
         return notices
     }
 
-    private func objection(toMoving entry: OwnEntry, to address: IPAddress) -> AddressUse? {
+    private func objection(toMoving entry: ManualEntry, to address: IPAddress) -> AddressUse? {
         var moved = entry
         moved.address = ScopedAddress(address, in: entry.address.routingDomain)
-        return state.objection(to: moved, after: entry)
+        return state.blockingUse(for: moved, after: entry)
     }
 
     /// A notice for each address whose device or whole network seems to have moved, sorted.
@@ -38,7 +38,7 @@ struct EntryProblems {
     }
 
     private func notice(_ left: RecordsInOldNetwork) -> Problem {
-        let name = state.ownEntry(at: left.address)?.name ?? left.records.first?.owner ?? .root
+        let name = state.manualEntry(at: left.address)?.name ?? left.records.first?.owner ?? .root
         return .networkMoved(
             name, others: left.records.count - 1, at: left.address, to: "\(left.newNetwork)")
     }
@@ -72,7 +72,7 @@ struct EntryProblems {
 
     /// The notice about an entry whose record now points elsewhere; `nil` unless that record has
     /// one address, to which the entry could move.
-    private func notice(leftBehind entry: OwnEntry) -> Problem? {
+    private func notice(leftBehind entry: ManualEntry) -> Problem? {
         let type = entry.address.address.recordType
         guard let name = entry.name,
             let data = zones.statics.sets[RecordSetKey(owner: name, type: type)]?.data,
@@ -87,14 +87,16 @@ struct EntryProblems {
     private func notice(outside name: DomainName) -> Problem {
         let sets = zones.statics.sets(at: name)
         let entry = sets.flatMap(\.data).compactMap { IPAddress(octets: $0) }
-            .compactMap { state.ownEntry(at: state.scoped($0, in: nil)) }.first { $0.name == name }
+            .compactMap { state.manualEntry(at: state.scoped($0, in: nil)) }.first {
+                $0.name == name
+            }
         let types = sets.map { "\($0.key.type)" }.joined(separator: ", ")
         return .recordOutsideZones(
             name, types: types, entry: entry.map { ($0.address, label(for: $0)) })
     }
 
     /// The first label of an entry's name if that is free in its network's domain, else "NAME".
-    private func label(for entry: OwnEntry) -> String {
+    private func label(for entry: ManualEntry) -> String {
         let label = String("\(entry.name ?? .root)".prefix { $0 != "." })
         let name = state.domain(of: entry.address).flatMap { HostLabel(label)?.name(in: $0) }
         return name.map(zones.leadsNowhere) == true ? label : "NAME"

@@ -34,8 +34,8 @@ package struct GuestDiagnosis: Sendable {
             return heard
         }
         if let ending = EndingProblems(state: state).notice(about: guest) { return ending }
-        let nameless = state.namelessness(of: guest.id)
-        guard nameless?.ceded == nil else { return nil }
+        let nameless = state.missingName(of: guest.id)
+        guard nameless?.reassigned == nil else { return nil }
         guard
             let network = nameless?.network
                 ?? MissingIPv4(of: guest.id, in: state)?.network

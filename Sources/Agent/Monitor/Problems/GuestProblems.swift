@@ -19,9 +19,9 @@ struct NamelessGuests: Sendable {
     /// Counts the running guests, and groups those without a name by cause.
     init(
         _ state: ReplicatedState, listening: ListeningChoice = .declined,
-        file: NetworkFile = NetworkFile()
+        file: LocalNetworkSettings = LocalNetworkSettings()
     ) {
-        var groups: [Namelessness.Cause: [GuestID]] = [:]
+        var groups: [MissingName.Cause: [GuestID]] = [:]
         var displaced = Set<GuestID>()
         var untrusted: [GuestID: ShellCommand] = [:]
         var ofNamed: [Problem] = []
@@ -30,7 +30,7 @@ struct NamelessGuests: Sendable {
         for (id, entry) in state.guests
         where entry.guest.runState == .running && entry.goneAtSeconds == nil {
             count.running += 1
-            guard let nameless = state.namelessness(of: id, &validator) else {
+            guard let nameless = state.missingName(of: id, &validator) else {
                 count.named += 1
                 if let network = MissingIPv4(of: id, in: state)?.network {
                     unmapped.add(id, in: network)
@@ -60,12 +60,12 @@ struct NamelessGuests: Sendable {
     /// - Parameter displaced: the guests whose address another guest has.
     /// - Parameter untrusted: for each guest with a full name, the command that allows it.
     private mutating func addNotices(
-        about groups: [Namelessness.Cause: [GuestID]], displaced: Set<GuestID>,
+        about groups: [MissingName.Cause: [GuestID]], displaced: Set<GuestID>,
         untrusted: [GuestID: ShellCommand],
         _ state: ReplicatedState, _ listening: ListeningChoice
     ) {
         // `HearingProblems` has one notice for each guest that is refused or gets no lease.
-        for cause in Namelessness.Cause.allCases where cause != .refused && cause != .noDHCPAnswer {
+        for cause in MissingName.Cause.allCases where cause != .refused && cause != .noDHCPAnswer {
             guard let code = cause.code, let ids = groups[cause]?.sorted() else { continue }
             let isApart = { (id: GuestID) in displaced.contains(id) || untrusted[id] != nil }
             let parts = [
@@ -159,7 +159,7 @@ extension Problem {
                 && status.findings.contains {
                     switch $0.reason {
                     case .staticName(claim.name), .nameHeld(claim.name, _):
-                        isSplit || CededName($0.reason, of: entry, in: state) == nil
+                        isSplit || ReassignedName($0.reason, of: entry, in: state) == nil
                     default: false
                     }
                 }
@@ -178,7 +178,7 @@ extension Problem {
     }
 }
 
-extension Namelessness {
+extension MissingName {
     /// The reason in a few words, for a list.
     package var words: String {
         switch cause {
@@ -190,7 +190,7 @@ extension Namelessness {
     }
 }
 
-extension Namelessness.Cause {
+extension MissingName.Cause {
     package var code: ProblemCode? {
         switch self {
         case .chosen, .booting: nil

@@ -20,7 +20,8 @@ struct HearingProblems {
         state.guests.values.contains { entry in
             entry.guest.interfaces.contains { nic in
                 nic.addresses(of: .ipv4).isEmpty
-                    && HeardAddressValidator(state).replies(on: nic).contains(where: isFresh)
+                    && HeardAddressValidator(state).replyOnlyAddresses(on: nic).contains(
+                        where: isFresh)
             }
         }
     }
@@ -44,7 +45,7 @@ struct HearingProblems {
     /// The notice about one guest; `nil` if its traffic does not contradict what is published.
     func notice(about guest: Guest, _ validator: inout HeardAddressValidator) -> Problem? {
         guard state.hasName(guest.id) else {
-            let nameless = state.namelessness(of: guest.id, &validator)
+            let nameless = state.missingName(of: guest.id, &validator)
             if nameless?.cause == .noDHCPAnswer {
                 return guest.interfaces.first(where: \.lacksDHCPAnswer).map {
                     notice(about: guest, unanswered: $0, at: nil)
@@ -68,7 +69,9 @@ struct HearingProblems {
             if let address = nic.silent.first(where: isPublished) {
                 return notice(about: guest, silent: address, on: nic)
             }
-            if let (known, other) = validator.ambiguity(on: nic, of: guest), isPublished(known) {
+            if let (known, other) = validator.ambiguousAddresses(on: nic, of: guest),
+                isPublished(known)
+            {
                 return notice(about: guest, published: known, or: other, on: nic)
             }
         }
@@ -331,7 +334,8 @@ extension ReplicatedState {
 
     /// Whether a guest has a name for an address of one of its NICs.
     func isPublished(_ address: IPAddress, on nic: GuestInterface, of guest: Guest) -> Bool {
-        name(of: published(ScopedAddress(address, in: nic.routingDomain)), for: guest.id)
+        name(
+            of: publishedAddress(for: ScopedAddress(address, in: nic.routingDomain)), for: guest.id)
             != nil
     }
 

@@ -13,11 +13,11 @@ struct NamelessGuest {
     private let guest: Guest
     private let state: ReplicatedState
     private let listening: ListeningChoice
-    private let nameless: Namelessness
+    private let nameless: MissingName
 
     /// `nil` if the guest has a name.
     init?(_ guest: Guest, in state: ReplicatedState, listening: ListeningChoice) {
-        guard let nameless = state.namelessness(of: guest.id) else { return nil }
+        guard let nameless = state.missingName(of: guest.id) else { return nil }
         self.guest = guest
         self.state = state
         self.listening = listening
@@ -168,7 +168,7 @@ struct NamelessGuest {
     }
 }
 
-extension Namelessness {
+extension MissingName {
     /// Another guest has its address.
     var isDisplaced: Bool {
         switch reason {

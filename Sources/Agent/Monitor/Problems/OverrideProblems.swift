@@ -76,7 +76,8 @@ extension ReplicatedState {
         let displaced = ids.sorted().compactMap { id -> Problem? in
             for finding in publicationStatus(of: id)?.findings ?? [] {
                 guard case .nameHeld(let name, let heir) = finding.reason, heir != id,
-                    let entry = guests[id], CededName(finding.reason, of: entry, in: self) == nil
+                    let entry = guests[id],
+                    ReassignedName(finding.reason, of: entry, in: self) == nil
                 else { continue }
                 let answered = assignedNames(of: entry).filter { zones.hasRecords(at: $0.name) }
                 let aliases = entry.guest.overrides.aliases.filter {

@@ -6,10 +6,10 @@ import Zones
 /// Notices about networks whose IPv4 and IPv6 prefixes a command has left in different domains.
 struct SplitNetworks {
     let state: ReplicatedState
-    let file: NetworkFile
+    let file: LocalNetworkSettings
 
     var notices: [Problem] {
-        guard state.givenSettings.addedNetworks.contains(where: { $0.names != .unsaid })
+        guard state.configuredSettings.addedNetworks.contains(where: { $0.names != .unspecified })
         else { return [] }
         var guests: [DualStack: [GuestID]] = [:]
         for (id, entry) in state.guests
@@ -35,7 +35,7 @@ struct SplitNetworks {
     /// Whether a command set this prefix's domain. Different domains in the settings file count as
     /// intended, since whoever writes the two mappings sees both.
     private func isFromCommand(_ side: DualStack.Side) -> Bool {
-        state.networks.stated(overlapping: side.pool).contains {
+        state.networks.configured(overlapping: side.pool).contains {
             $0.command?.names == .inDomain(side.domain)
         }
     }

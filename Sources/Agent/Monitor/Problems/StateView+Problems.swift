@@ -32,7 +32,7 @@ extension StateView {
                 + unlisted.filter { $0.provider == provider.name }.map {
                     .providerDomainUnlisted(
                         $0.domain, at: $0.provider,
-                        isLoss: $0.isLoss || !provider.leftZones.isEmpty)
+                        isLoss: $0.isLikelyMistake || !provider.leftZones.isEmpty)
                 }
         }
     }

@@ -42,7 +42,7 @@ package struct StateView: Sendable {
         guests = state.guests.count
         hasDomain = !state.settings.naming.mappings.isEmpty
         let providers = state.providers
-        let ledgers = state.guestLedgers
+        let ledgers = state.ipamLedgers
         pendingWrites = statuses.keys.reduce(into: [:]) {
             $0[$1] = (providers[$1]?.pending.count ?? 0) + (ledgers[$1]?.pending.count ?? 0)
         }

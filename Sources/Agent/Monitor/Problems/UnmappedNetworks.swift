@@ -16,12 +16,14 @@ struct UnmappedNetworks {
     mutating func add(_ guest: GuestID, in network: Network) { all.append((guest, network)) }
 
     /// The notices about unmapped networks, those with the most guests first.
-    func notices(in state: ReplicatedState, file: NetworkFile) -> [Problem] {
+    func notices(in state: ReplicatedState, file: LocalNetworkSettings) -> [Problem] {
         state.mutes.split(all, .networkUnmapped) { ["\($0.guest)"] }
             .flatMap { notices(about: $0, in: state, file: file) }
     }
 
-    private func notices(about some: [Member], in state: ReplicatedState, file: NetworkFile)
+    private func notices(
+        about some: [Member], in state: ReplicatedState, file: LocalNetworkSettings
+    )
         -> [Problem]
     {
         let groups = Dictionary(grouping: some, by: \.network.pool)
@@ -66,9 +68,10 @@ struct NamingAdvice {
     ///
     /// - Parameter found: the network as a guest shows it.
     /// - Parameter name: what to call it, if nobody has said anything of it.
-    init(for found: Network, as name: String, in state: ReplicatedState, file: NetworkFile) {
+    init(for found: Network, as name: String, in state: ReplicatedState, file: LocalNetworkSettings)
+    {
         let networks = NetworkResolver(state, file: file)
-        let known = networks.stated(overlapping: found.pool)
+        let known = networks.configured(overlapping: found.pool)
             .filter {
                 ($0.isDeclared || $0.command != nil) && $0.network.prefix.contains(found.prefix)
             }.narrowest

@@ -35,8 +35,8 @@ extension KnownNetwork {
 extension NetworkResolver {
     /// The command that changes a guest's network, even if no list has it, as with a /32 address.
     package func setCommand(for pool: ClaimPool) -> ShellCommand {
-        let isKnown = (listed + stated(overlapping: pool)).contains { $0.network.pool == pool }
-        return "\(stated(pool).setCommand) \(words: isKnown ? [] : ["--allow-unknown"])"
+        let isKnown = (listed + configured(overlapping: pool)).contains { $0.network.pool == pool }
+        return "\(configured(pool).setCommand) \(words: isKnown ? [] : ["--allow-unknown"])"
     }
 }
 

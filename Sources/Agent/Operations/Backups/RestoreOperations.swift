@@ -30,7 +30,7 @@ struct RestoreOperations: Sendable {
         try await store.awaitUpgrade()
         let (cluster, refusal, settings, members) = await store.read { state in
             (
-                state.cluster, state.objection(toRestoring: backup), state.settings,
+                state.cluster, state.refusal(ofRestoring: backup), state.settings,
                 state.members.count
             )
         }
@@ -117,7 +117,7 @@ struct RestoreOperations: Sendable {
         }
         var state = content.state
         state.dropKeys(removedIn: present)
-        state.handOver(to: cluster, keys: keys, updateSecrets: sealed)
+        state.prepareRestore(into: cluster, keys: keys, updateSecrets: sealed)
         return state
     }
 

@@ -35,7 +35,8 @@ package struct AddressAdvice: Sendable {
     /// - Parameter routers: all routers that this host knows, in any network.
     /// - Parameter host: this host's name.
     package init(
-        _ pool: ClaimPool, knowing routers: [IPAddress], file: NetworkFile, on host: String,
+        _ pool: ClaimPool, knowing routers: [IPAddress], file: LocalNetworkSettings,
+        on host: String,
         in state: borrowing ReplicatedState
     ) {
         let networks = NetworkResolver(copy state, file: file)
@@ -63,7 +64,7 @@ package struct AddressAdvice: Sendable {
 
     /// Adds the local range and the addresses to avoid to a request, if pipam picks the address.
     package func narrowing(_ request: ClaimRequest) -> ClaimRequest {
-        guard request.isChosenHere else { return request }
+        guard request.isAutomatic else { return request }
         return request.with(
             range: request.range ?? range,
             excluded: spared + (request.range == nil ? likelyGateways : []))

@@ -17,8 +17,10 @@ extension ClaimOperations {
     func admitted(_ wanted: ClaimRequest) async throws(ControlError) -> ClaimRequest {
         let (resident, objection) = await store.read { state in
             let table = state.addressTable
-            let resident = table.resident(askedForBy: wanted)
-            return (resident, resident.flatMap { table.objection(toKeeping: $0, in: wanted.pool) })
+            let resident = table.existingGuest(requestedBy: wanted)
+            return (
+                resident, resident.flatMap { table.blockingUse(toKeeping: $0, in: wanted.pool) }
+            )
         }
         guard let resident else {
             try await requireRanges(of: wanted)
@@ -27,26 +29,26 @@ extension ClaimOperations {
         let vmid = resident.guest.id.vmid
         guard RemoteCaller.current?.mayChangeNetwork(ofGuest: vmid) ?? true else {
             // By number, the claim is refused like any other for an address in use.
-            guard wanted.isChosenHere else { return wanted }
+            guard wanted.isAutomatic else { return wanted }
             throw .notPermitted(
                 "guest \(vmid) has an address in \(wanted.pool), and only those who have "
                     + "VM.Config.Network on /vms/\(vmid) may claim it",
                 remedy: "give the token that privilege, or leave vmid out to get a new address")
         }
-        if wanted.isChosenHere, objection != nil {
+        if wanted.isAutomatic, objection != nil {
             try await requireRanges(of: wanted)
             return wanted
         }
         var request = wanted.with(strategy: .exactly(resident.address))
         request.guest = wanted.guest ?? ClaimedGuest(name: resident.guest.name)
         request.guest?.matchedVMID = vmid
-        request.takesOver = vmid
+        request.takeoverVMID = vmid
         return request
     }
 
     /// The error for an address that a guest or another claim holds.
     func taken(_ refusal: Refusal, for request: ClaimRequest?) async -> ControlError {
-        let address = request?.namedAddress
+        let address = request?.explicitAddress
         let isClaimed = refusal.reason == .held
         var conflict = AddressConflict(isClaimed ? .held : .inUse, holder: refusal.holder)
         let guest = await store.read { state in
@@ -90,7 +92,9 @@ extension ClaimOperations {
     func present(_ pool: ClaimPool, for key: ClaimKey) async -> ClaimPool {
         guard RemoteCaller.current?.user.hasToken ?? false else { return pool }
         return await store.read { state in
-            let declared = state.networks.stated(overlapping: pool).filter(\.hasStatedPrefix).map(
+            let declared = state.networks.configured(overlapping: pool).filter(
+                \.hasConfiguredPrefix
+            ).map(
                 \.network)
             guard !declared.contains(where: { $0.pool == pool }),
                 let last = state.claim(of: key, in: pool) ?? state.endedClaim(of: key, in: pool)
@@ -113,10 +117,10 @@ extension ReplicatedState {
             warnings.append(
                 mayRead ? warning : "\(claim.address) is not the guest's present address")
         }
-        if let vmid = request.takesOver {
+        if let vmid = request.takeoverVMID {
             warnings.append("guest \(vmid) has \(claim.address), so the claim is for that guest")
         }
-        if let former, former.address != claim.address, request.isChosenHere {
+        if let former, former.address != claim.address, request.isAutomatic {
             warnings.append("the key had \(former.address) before, which is not free any more")
         }
         if addressTable.conflict(at: claim.scopedAddress) != nil {
@@ -130,19 +134,19 @@ extension ReplicatedState {
     private func guestWarning(about claim: Claim, _ request: ClaimRequest) -> String? {
         let table = addressTable
         let there = table.guests(at: claim.scopedAddress)
-        let users = there + table.guests(inFrontOf: claim.scopedAddress)
+        let users = there + table.guests(forwardingFor: claim.scopedAddress)
         guard let vmid = request.guest?.vmid, !users.contains(where: { $0.id.vmid == vmid })
         else { return nil }
         if let other = there.first {
             return "guest \(other.id) still has \(claim.address): unless guest \(vmid) replaces "
                 + "it, claim with another key"
         }
-        guard let resident = table.resident(numberedIn: request) else { return nil }
+        guard let resident = table.existingGuest(withVMIDOf: request) else { return nil }
         let has = "guest \(vmid) has \(resident.address)"
-        if let use = table.objection(toKeeping: resident, in: request.pool) {
+        if let use = table.blockingUse(toKeeping: resident, in: request.pool) {
             return "\(has), which \(use.phrase), so it gets \(claim.address)"
         }
-        if let name = request.guest?.name, !resident.guest.isCalled(name) {
+        if let name = request.guest?.name, !resident.guest.isNamed(name) {
             return "\(has), but is not called \(name), so the claim has \(claim.address)"
         }
         return "\(has), and the claim has \(claim.address)"

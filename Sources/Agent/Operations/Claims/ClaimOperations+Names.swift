@@ -9,15 +9,17 @@ extension ClaimOperations {
     /// that name's address, unless the request names that guest: the user may mean a second guest.
     func requireUnusedName(_ request: ClaimRequest) async throws(ControlError) {
         let name = request.key.text
-        let user = await store.read { state -> Resident? in
+        let user = await store.read { state -> AddressedGuest? in
             let table = state.addressTable
             let pool = request.pool
             let vmid = request.guest?.vmid
-            if let own = table.resident(ofKeyIn: request), own.guest.id.vmid != vmid { return own }
-            guard vmid == nil, table.resident(askedForBy: request) == nil,
-                !table.isAddress(request.namedAddress, behindGuestCalled: name)
+            if let own = table.existingGuest(forKeyOf: request), own.guest.id.vmid != vmid {
+                return own
+            }
+            guard vmid == nil, table.existingGuest(requestedBy: request) == nil,
+                !table.isAddress(request.explicitAddress, behindGuestCalled: name)
             else { return nil }
-            return table.residents(called: name, in: pool).first
+            return table.existingGuests(named: name, in: pool).first
         }
         guard let guest = user?.guest, let address = user?.address else { return }
         var conflict = AddressConflict(.inUse, holder: mayRead ? "guest \(guest.id)" : nil)
@@ -49,16 +51,18 @@ extension ClaimOperations {
     /// A running guest in the network that has the requested name; `nil` if there is none, or if a
     /// guest already uses the address of the request's key.
     private func namesake(of request: ClaimRequest) async -> Namesake? {
-        guard let name = request.guestName, request.takesOver == nil else { return nil }
-        let resident = await store.read { state -> Resident? in
+        guard let name = request.guestName, request.takeoverVMID == nil else { return nil }
+        let resident = await store.read { state -> AddressedGuest? in
             let table = state.addressTable
             let pool = request.pool
             let address =
-                request.namedAddress ?? state.claim(of: request.key, in: pool)?.scopedAddress
-            guard table.resident(ofKeyIn: request) == nil,
+                request.explicitAddress ?? state.claim(of: request.key, in: pool)?.scopedAddress
+            guard table.existingGuest(forKeyOf: request) == nil,
                 !table.isAddress(address, behindGuestCalled: name)
             else { return nil }
-            return table.residents(called: name, in: pool).first { $0.guest.runState == .running }
+            return table.existingGuests(named: name, in: pool).first {
+                $0.guest.runState == .running
+            }
         }
         guard let resident else { return nil }
         return Namesake(
@@ -70,7 +74,7 @@ extension ClaimOperations {
 extension AddressTable {
     /// Whether the address was seen behind a guest of this name, as that of a nested container is.
     fileprivate func isAddress(_ address: ScopedAddress?, behindGuestCalled name: String) -> Bool {
-        address.map { guests(inFrontOf: $0).contains { $0.isCalled(name) } } ?? false
+        address.map { guests(forwardingFor: $0).contains { $0.isNamed(name) } } ?? false
     }
 }
 

@@ -54,7 +54,7 @@ extension ClaimOperations {
     private func unknownPool(for request: ClaimRequest, _ advice: AddressAdvice) async
         -> ControlError?
     {
-        guard request.isChosenHere, request.range == nil, advice.lacksRanges,
+        guard request.isAutomatic, request.range == nil, advice.lacksRanges,
             !(await addressClaims.isGivenOutByServer(request.pool))
         else { return nil }
         return await store.read { [mayRead] in advice.unknownPool(in: $0, mayRead: mayRead) }
@@ -64,12 +64,12 @@ extension ClaimOperations {
     private func probe(for request: ClaimRequest) async -> NetworkProbe? {
         let pool = request.pool
         let isOff = await store.read { [file = files.networkFile] state in
-            NetworkResolver(state, file: file).stated(overlapping: pool).contains {
+            NetworkResolver(state, file: file).configured(overlapping: pool).contains {
                 $0.network.probes == false
             }
         }
         guard let askNeighbour = network.askNeighbour, !isOff else { return nil }
-        let throughRouters = request.isChosenHere ? network.probe : nil
+        let throughRouters = request.isAutomatic ? network.probe : nil
         return NetworkProbe(memory: network.probeMemory) { address, isFresh in
             guard pool.routingDomain == .global else {
                 return .impossible(reason: "the hosts are not in its routing domain")

@@ -26,7 +26,7 @@ extension ClaimOperations {
     /// Throws for a token that may not attach guests to the network.
     func admitToken(to pool: ClaimPool) async throws(ControlError) {
         guard RemoteCaller.current?.user.hasToken ?? false else { return }
-        let known = await store.read { $0.networks.stated(pool) }
+        let known = await store.read { $0.networks.configured(pool) }
         let network = known.network
         guard !network.bridges.isEmpty else {
             throw .notPermitted(
@@ -51,7 +51,7 @@ extension ClaimOperations {
         guard RemoteCaller.current?.user.hasToken ?? false else { return }
         let pool = request.pool
         let (ranges, wanted) = await store.read { state in
-            let ranges = state.networks.stated(pool).network.ranges
+            let ranges = state.networks.configured(pool).network.ranges
             guard case .exactly(let address) = request.strategy else {
                 return (ranges, request.range)
             }
@@ -60,7 +60,7 @@ extension ClaimOperations {
                 ?? state.endedClaim(of: request.key, in: pool)
             // The cluster refuses it, and names the holder.
             let isTaken = [.held, .inUse].contains(
-                state.objection(to: address, for: request)?.reason)
+                state.refusal(of: address, for: request)?.reason)
             return (ranges, last?.address == address || isTaken ? nil : AddressRange(address))
         }
         guard let wanted, !ranges.isEmpty,

@@ -66,7 +66,7 @@ struct ClaimOperations: Sendable {
             pool: pool, key: key, range: range, strategy: strategy, lifeSeconds: request.ttlSeconds,
             followsGuest: follows)
         claim.guest = guest
-        claim.maker = request.id != nil ? user : nil
+        claim.requestingUser = request.id != nil ? user : nil
         try await store.awaitUpgrade()
         try await admitToken(to: pool)
         // Which guest's address it gets depends on the key's last claim, made on any host.
@@ -94,7 +94,7 @@ struct ClaimOperations: Sendable {
             warnings.append(warning)
         }
         if let device { warnings.append(device.warning(about: claim.address, mayRead: mayRead)) }
-        if wanted.isChosenHere,
+        if wanted.isAutomatic,
             let warning = advice.warning(of: claim, hasRange: wanted.range != nil)
         {
             warnings.append(warning)
@@ -157,8 +157,8 @@ struct ClaimOperations: Sendable {
 
     /// Checks a request to confirm or release a claim, and builds the command for it.
     private func settlement(
-        _ action: ClaimSettlement.Action, _ request: AddressSettleRequest
-    ) async throws(ControlError) -> ClaimSettlement {
+        _ action: ClaimAction.Kind, _ request: AddressSettleRequest
+    ) async throws(ControlError) -> ClaimAction {
         let named = try await store.pool(request.subnet, request.routingDomain)
         let key = try key(request.holder, isID: request.id != nil, of: request.user)
         let pool = await present(named, for: key)
@@ -178,7 +178,7 @@ struct ClaimOperations: Sendable {
             }
             fence = fence ?? held?.grantedAtIndex
         }
-        return ClaimSettlement(action, pool: pool, key: key, grantedAtIndex: fence)
+        return ClaimAction(action, pool: pool, key: key, grantedAtIndex: fence)
     }
 
     // MARK: Parsing requests

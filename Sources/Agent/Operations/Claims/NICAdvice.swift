@@ -11,10 +11,10 @@ extension NICProposal.Question {
         _ known: KnownNetwork, gateway: IPAddress?, networks: NetworkResolver,
         in state: ReplicatedState
     ) {
-        self.init(likely: networks.guestPlace(in: known))
+        self.init(likely: networks.bridgeAndTag(in: known))
         let pool = known.network.pool
         let stated = known.values(from: Set(KnownNetwork.Origin.allCases).subtracting([.seen]))
-        followsGuest = known.followsGuest
+        followsGuest = known.isTemplateFromGuest
         statedBridges = stated.bridges
         statedVLAN = stated.vlan
         prefix = pool.routingDomain == .global ? pool.subnet : nil

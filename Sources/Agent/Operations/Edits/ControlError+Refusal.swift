@@ -85,7 +85,7 @@ extension Refusal.Flaw {
         case .delegated(_, let cut): "choose another name, or add it at the name servers of \(cut)"
         case .zoneWildcard: "put the wildcard below the guest's or device's own name"
         case .duplicateOrLongEntry:
-            "give each address once, with a note of at most \(OwnEntry.noteLimitOctets) bytes"
+            "give each address once, with a note of at most \(ManualEntry.noteLimitOctets) bytes"
         case .duplicateName, .duplicateSet: "give it only once"
         case .commentTooLong: "shorten the comment"
         case .revisionExpired: commandHint("pipamctl history names the changes that can be undone")

@@ -123,7 +123,7 @@ extension PlannedEdit {
         report.furtherChanges += max(0, (step?.furtherSets ?? 0) - 1)
         let isPreview = result.outcome == .shown
         let revision = state.revisions.last { $0.index == (isPreview ? state.index : result.index) }
-        switch (command, revision?.isFinal) {
+        switch (command, revision?.isIrreversible) {
         case (nil, _): break
         case (_, false?): report.undo = isPreview ? nil : result.index
         case (_, true?), (.keyed?, nil), (.edit(.forget)?, nil): report.isFinal = true

@@ -11,7 +11,7 @@ extension UInt32 {
     }
 }
 
-extension OwnEntry {
+extension ManualEntry {
     var fingerprint: UInt32 { .init(fingerprintOf: [["\(address) \(sinceSeconds)"], phrases]) }
 }
 

@@ -20,7 +20,7 @@ extension ClusterSettings {
                 let mapped = former.mapping(of: network.network.pool).map {
                     AddedNetwork.Names.inDomain($0.domain)
                 }
-                if case .inDomain(let old) = (before == .unsaid ? nil : before) ?? mapped,
+                if case .inDomain(let old) = (before == .unspecified ? nil : before) ?? mapped,
                     self.key(leavingOut: old, at: provider) == nil
                 {
                     effect = "loses the"

@@ -12,9 +12,9 @@ import Zones
 struct EntryImport {
     /// The entry being built for one address, with everything that the imported list says about it.
     private struct Draft {
-        var entry: OwnEntry
+        var entry: ManualEntry
         /// The entry that is changed; `nil` for a new one.
-        let former: OwnEntry?
+        let former: ManualEntry?
         /// Who else has the address, such as a guest.
         let holder: AddressUse?
         var names: [ImportedName] = []
@@ -87,7 +87,7 @@ struct EntryImport {
     private static func applying(_ moves: [EntryEdit.Change], to state: ReplicatedState)
         throws(ControlError) -> ReplicatedState
     {
-        let trial = state.trying(
+        let trial = state.dryRun(
             Command(.edit(.entries(EntryEdit(moves))), atSeconds: state.clockSeconds))
         if let refusal = trial.step.outcome.refusal { throw ControlError(refusal) }
         return trial.state
@@ -128,7 +128,7 @@ struct EntryImport {
     var edit: EntryEdit {
         let changed = drafts.filter { draft in
             origins[draft.entry.address] != nil
-                || draft.entry != state.ownEntry(at: draft.entry.address)
+                || draft.entry != state.manualEntry(at: draft.entry.address)
                     && (draft.isDevice || !draft.entry.note.isEmpty || draft.entry.link != nil)
         }
         let left = Set(origins.values)
@@ -208,11 +208,11 @@ struct EntryImport {
     /// Creates the draft for an address from its existing entry, if any. Returns the draft's index.
     private mutating func start(_ address: ScopedAddress) -> Int {
         let editable = state.editableEntry(at: address)
-        let holder = state.objection(
-            to: OwnEntry(address, name: .root), after: editable.map { OwnEntry($0.address) })
+        let holder = state.blockingUse(
+            for: ManualEntry(address, name: .root), after: editable.map { ManualEntry($0.address) })
         // A record that leads to a guest does not become an entry.
-        let former = holder == nil ? editable : state.ownEntry(at: address)
-        drafts.append(Draft(entry: former ?? OwnEntry(address), former: former, holder: holder))
+        let former = holder == nil ? editable : state.manualEntry(at: address)
+        drafts.append(Draft(entry: former ?? ManualEntry(address), former: former, holder: holder))
         return drafts.count - 1
     }
 
@@ -248,7 +248,7 @@ extension EntryImport {
             draft.names.contains { $0.name == draft.entry.name }
             || draft.names.allSatisfy { $0.name == nil }
             || draft.names.first?.name.map(present.contains) == true
-            || state.ownEntry(at: draft.entry.address) == nil || draft.holder != nil
+            || state.manualEntry(at: draft.entry.address) == nil || draft.holder != nil
         var needsName = draft.isDevice && (draft.entry.name == nil || !keepsName)
         if !needsName, let name = draft.entry.name {
             named[.init(owner: name, type: draft.entry.address.address.recordType)] =
@@ -288,7 +288,7 @@ extension EntryImport {
     /// the entry still has that name and only its record points elsewhere for now.
     private mutating func keepInNote(_ name: ImportedName, at place: Int, since reason: String) {
         let text = ListReport.quoted(name.text)
-        if let given = state.givenName(ofEntryAt: name.address), given == name.name {
+        if let given = state.storedName(ofEntryAt: name.address), given == name.name {
             return report.leaveOut(text: name.text, line: name.line, since: reason)
         }
         drafts[place].keptNames.append((name.line, name.text))
@@ -304,7 +304,7 @@ extension EntryImport {
         }
         if let name = name.name, state.zones.occupants(of: name).contains(id) { return true }
         let isElsewhere = name.isExact && name.name?.parent != state.domain(of: name.address)
-        return !isElsewhere && state.guests[id]?.guest.isCalled(name.text) == true
+        return !isElsewhere && state.guests[id]?.guest.isNamed(name.text) == true
     }
 
     /// Whether the name can be an entry's main name. A fully qualified name may resolve to several
@@ -359,7 +359,7 @@ extension EntryImport {
             let main = drafts[places[0]].entry.name
             let isOfOneDevice = places.map { drafts[$0] }.allSatisfy {
                 $0.holder == nil && $0.entry.name == main
-                    && $0.entry.aliases.count < OwnEntry.aliasLimit
+                    && $0.entry.aliases.count < ManualEntry.aliasLimit
             }
             // Through a name with several addresses, an alias would lead to all of them.
             let isAlias =
@@ -379,7 +379,7 @@ extension EntryImport {
 
     private func canBeAlias(_ name: DomainName) -> Bool {
         HostLabel.isHostName("\(name)".dropFirst(name.isWildcard ? 2 : 0))
-            && state.objection(toAlias: name) == nil && state.zones.staticSets(at: name).isEmpty
+            && state.refusal(ofAlias: name) == nil && state.zones.staticSets(at: name).isEmpty
             && !state.zones.hasRecords(at: name)
     }
 }

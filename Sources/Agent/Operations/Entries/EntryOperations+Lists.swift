@@ -42,7 +42,7 @@ extension EntryOperations {
     }
 
     func export() async throws(ControlError) -> String {
-        HostList.text(of: await store.read { $0.ownEntries })
+        HostList.text(of: await store.read { $0.manualEntries })
     }
 
     /// Refuses a list that clearly cannot fit, without reading all of it. Its length alone does not

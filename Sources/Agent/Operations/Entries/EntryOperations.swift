@@ -74,7 +74,7 @@ struct EntryOperations: Sendable {
                 return (ClaimPool(given, in: address.routingDomain), entry.mac)
             }
             let around = state.networks.all().filter { $0.network.contains(address) }
-            return around.deciding.narrowest.map { ($0.network.pool, entry.mac) }
+            return around.authoritativeForPrefix.narrowest.map { ($0.network.pool, entry.mac) }
         }
         guard let (pool, mac) = found else { return answer }
         var answer = answer
@@ -88,13 +88,13 @@ struct EntryOperations: Sendable {
     {
         let address = try state.entryAddress(request.address, request.routingDomain)
         // The same command again changes nothing, and a note may be given a name.
-        let wanted = try? state.entry(OwnEntry(address), changedBy: request)
+        let wanted = try? state.entry(ManualEntry(address), changedBy: request)
         // A note on a guest's address leaves the records alone that lead there too.
         let isGuestsNote = wanted?.isNote == true && !state.guests(using: address).isEmpty
         let former =
             isGuestsNote
-            ? state.ownEntry(at: address) : state.editableEntry(at: address, becoming: wanted)
-        var start = former ?? OwnEntry(address)
+            ? state.manualEntry(at: address) : state.editableEntry(at: address, becoming: wanted)
+        var start = former ?? ManualEntry(address)
         if state.guests(using: address).isEmpty, state.claim(on: address) == nil {
             start.mac = start.mac ?? state.devices.at(address).first?.mac
         }
@@ -177,7 +177,7 @@ struct EntryOperations: Sendable {
         if let repeated = repetition(of: request, in: pool, state) {
             return try planAdd(repeated, state)
         }
-        let entry = try state.entry(OwnEntry(address), changedBy: request)
+        let entry = try state.entry(ManualEntry(address), changedBy: request)
         return try plan(.init(from: nil, to: entry), request, claim: claim, in: state)
     }
 
@@ -189,12 +189,12 @@ struct EntryOperations: Sendable {
         let label = request.name?.lowercased().prefix { $0 != "." }
         let mac = request.mac.flatMap { MACAddress($0) }
         // A name's domain depends on the address, so it is completed for each candidate.
-        let same = state.ownEntries(in: pool).filter { entry in
+        let same = state.manualEntries(in: pool).filter { entry in
             guard
                 mac != nil && entry.mac == mac
                     || entry.name?.labels.first?.elementsEqual((label ?? "").utf8) == true
             else { return false }
-            return (try? state.entry(OwnEntry(entry.address), changedBy: request))?.isSameDevice(
+            return (try? state.entry(ManualEntry(entry.address), changedBy: request))?.isSameDevice(
                 as: entry) == true
         }
         guard let address = same.map(\.address).min() else { return nil }
@@ -249,7 +249,7 @@ struct EntryOperations: Sendable {
         let former = change.former.flatMap(state.editableEntry)
         // Written as it is, an entry would stop waiting for a record that leads elsewhere, or get
         // back a PTR record that was removed.
-        let isStored = change.former.flatMap(state.ownEntry) != nil
+        let isStored = change.former.flatMap(state.manualEntry) != nil
         let isRepeat =
             (former?.name == nil || isStored) && change.new == former && request.name == nil
         let changes = isRepeat ? [] : [change, placeholder?.removal].compactMap(\.self)
@@ -264,9 +264,9 @@ struct EntryOperations: Sendable {
     }
 }
 
-extension OwnEntry {
+extension ManualEntry {
     /// Whether `other` keeps the name, MAC address, note and link that this entry has.
-    fileprivate func isKept(in other: OwnEntry) -> Bool {
+    fileprivate func isKept(in other: ManualEntry) -> Bool {
         (name ?? other.name) == other.name && (mac ?? other.mac) == other.mac
             && (note.isEmpty || note == other.note) && (link == nil || link == other.link)
     }
@@ -282,7 +282,7 @@ extension ReplicatedState {
     /// Throws if an entry would get a network or broadcast address. A note can be put on any
     /// address, and a prefix length in the text overrides what hosts and guests show.
     fileprivate func checkPlace(
-        of new: OwnEntry, after former: OwnEntry?, writtenAs text: String
+        of new: ManualEntry, after former: ManualEntry?, writtenAs text: String
     ) throws(ControlError) {
         let stays = former?.address == new.address && former?.isNote == false
         guard !new.isNote, !stays, InterfaceAddress(text) == nil else { return }
@@ -290,7 +290,7 @@ extension ReplicatedState {
     }
 
     /// The entry that a request names, by its address, its name, or else its reverse name.
-    func existingEntry(_ request: EntryRequest) throws(ControlError) -> OwnEntry {
+    func existingEntry(_ request: EntryRequest) throws(ControlError) -> ManualEntry {
         let text = request.address.lowercased()
         let named = TypedName(text).entries(in: self)
         if IPAddress(text) == nil, let first = named.first {
@@ -322,8 +322,9 @@ extension ReplicatedState {
     }
 
     /// Applies a request's name, aliases, MAC address, note and link to an entry.
-    fileprivate func entry(_ former: OwnEntry, changedBy request: EntryRequest) throws(ControlError)
-        -> OwnEntry
+    fileprivate func entry(_ former: ManualEntry, changedBy request: EntryRequest)
+        throws(ControlError)
+        -> ManualEntry
     {
         var entry = former
         if let name = request.name {
@@ -382,7 +383,7 @@ extension ReplicatedState {
         if let holder = row.holder, holder.entry == nil {
             warnings.append("\(new.address) \(holder.phrase), and the entry does not change that")
         }
-        let pools = networks.stated(around: new.address).flatMap(\.network.dhcpRanges)
+        let pools = networks.configured(around: new.address).flatMap(\.network.dhcpRanges)
         if let pool = pools.first(where: { $0.contains(new.address.address) }),
             row.holder?.entry != nil
         {

@@ -11,14 +11,14 @@ import StateStorage
 struct ImportPlacement {
     /// A possible move of an existing entry, whose name the list has only at another address.
     private struct Move {
-        let entry: OwnEntry
+        let entry: ManualEntry
         let target: ScopedAddress
         /// The list's rows at the target address; at least one.
         let rows: [ListedHost]
         /// The placeholder entry that an earlier import has left for this device at the target.
         let placeholder: Placeholder?
 
-        var moved: OwnEntry {
+        var moved: ManualEntry {
             var moved = entry
             moved.address = target
             return placeholder?.merged(into: moved) ?? moved
@@ -44,14 +44,14 @@ struct ImportPlacement {
     private var addresses: [ScopedAddress] = []
     private var rows: [ScopedAddress: [ListedHost]] = [:]
     /// The entries that have no row at their own address, by the first label of their names.
-    private var unlisted: [[UInt8]: [OwnEntry]] = [:]
+    private var unlisted: [[UInt8]: [ManualEntry]] = [:]
     /// The moves to make, keyed by target address.
     private var moves: [ScopedAddress: Move] = [:]
     /// Moves that are only suggested to the user, usually because the name matches but no MAC
     /// address confirms it. The device may just as well have both addresses.
     private var doubtfulMoves: [Move] = []
     /// Entries that were meant to move, and do not.
-    private var staying: [OwnEntry] = []
+    private var staying: [ManualEntry] = []
 
     init(_ list: HostList, in state: ReplicatedState) throws(ControlError) {
         self.state = state
@@ -60,7 +60,7 @@ struct ImportPlacement {
         if list.hosts.contains(where: WrittenNames.mayHaveGuess) {
             refuseGuesses(WrittenNames(groups, aliases: list.looseAliases.map(\.name), in: state))
         }
-        for entry in state.ownEntries.sorted(by: { $0.address < $1.address }) {
+        for entry in state.manualEntries.sorted(by: { $0.address < $1.address }) {
             guard let label = entry.name?.labels.first, !isListedInPlace(entry) else { continue }
             unlisted[Array(label), default: []].append(entry)
         }
@@ -87,10 +87,10 @@ struct ImportPlacement {
     var removals: [EntryEdit.Change] { addresses.compactMap { moves[$0]?.placeholder?.removal } }
 
     private mutating func add(_ host: ListedHost) throws(ControlError) {
-        guard host.note.utf8.count <= OwnEntry.noteLimitOctets else {
+        guard host.note.utf8.count <= ManualEntry.noteLimitOctets else {
             throw .invalid(
                 "\(report.place(of: host.line)): the note is longer than "
-                    + "\(OwnEntry.noteLimitOctets) bytes",
+                    + "\(ManualEntry.noteLimitOctets) bytes",
                 remedy: "shorten it; nothing was imported")
         }
         let domain = try host.routingDomain.map(RoutingDomain.checked)
@@ -144,8 +144,8 @@ struct ImportPlacement {
         guard let all = rows[address], all.count > 1 else { return }
         let devices = all.filter { $0.interfaceMAC != nil }
         let known =
-            state.ownEntry(at: address)?.mac
-            ?? state.addressTable.occupant(of: address)?.interface?.mac
+            state.manualEntry(at: address)?.mac
+            ?? state.addressTable.answeringGuest(of: address)?.interface?.mac
         guard let kept = devices.first(where: { $0.interfaceMAC == known }) ?? devices.first else {
             return
         }
@@ -168,14 +168,14 @@ struct ImportPlacement {
     /// Warns of each new entry whose MAC address also has an entry that the list does not mention.
     private mutating func reportTwins() {
         let leaving = Set(moves.values.map(\.entry.address))
-        let rest = state.ownEntries.filter {
+        let rest = state.manualEntries.filter {
             rows[$0.address] == nil && !leaving.contains($0.address)
         }
         let byMAC = Dictionary(grouping: rest, by: \.mac)
         for (address, hosts) in groups where moves[address] == nil {
             guard let host = hosts.first(where: { $0.interfaceMAC != nil }),
                 let mac = host.interfaceMAC,
-                state.ownEntry(at: address)?.mac != mac,
+                state.manualEntry(at: address)?.mac != mac,
                 let twin = byMAC[mac]?.map(\.address).filter({
                     $0.address.family == address.address.family
                 }).min()
@@ -196,7 +196,7 @@ struct ImportPlacement {
     }
 
     /// Whether a row at the entry's current address has the entry's MAC address or name.
-    private func isListedInPlace(_ entry: OwnEntry) -> Bool {
+    private func isListedInPlace(_ entry: ManualEntry) -> Bool {
         let own = rows[entry.address] ?? []
         return entry.mac != nil && own.contains { $0.interfaceMAC == entry.mac }
             || names(in: own, at: entry.address).contains { $0 == entry.name }
@@ -237,7 +237,7 @@ struct ImportPlacement {
             return
         }
         // Rows at a guest's or claim's address make no device of it.
-        guard state.objection(toSuccessor: move.moved) == nil else { return }
+        guard state.blockingUse(forSuccessor: move.moved) == nil else { return }
         let isOnlyIt =
             (mac ?? entry.mac) == (entry.mac ?? mac)
             && names(in: move.rows, at: move.target).allSatisfy {
@@ -257,8 +257,8 @@ struct ImportPlacement {
     /// - Parameter leaving: the addresses whose entries move away.
     private func objection(to move: Move, leaving: Set<ScopedAddress>) -> AddressUse? {
         leaving.contains(move.target) || move.placeholder != nil
-            ? state.objection(toSuccessor: move.moved)
-            : state.objection(to: move.moved, after: move.entry)
+            ? state.blockingUse(forSuccessor: move.moved)
+            : state.blockingUse(for: move.moved, after: move.entry)
     }
 
     /// Tells the user how to make each unconfirmed move. Its rows become a placeholder entry that
@@ -281,7 +281,7 @@ struct ImportPlacement {
         let leaving = Set(moves.values.map(\.entry.address))
         for move in addresses.compactMap({ moves[$0] }) {
             let use = objection(to: move, leaving: leaving)
-            let edge = state.networks.shownNetwork(withEdge: move.target).map {
+            let edge = state.networks.observedNetwork(withBoundary: move.target).map {
                 "is the network or broadcast address of \($0)"
             }
             if let phrase = use?.phrase ?? edge { drop(move.target, since: "it \(phrase)") }

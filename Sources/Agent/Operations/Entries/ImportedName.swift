@@ -23,7 +23,7 @@ struct ImportedName {
             && text.dropFirst(text.hasPrefix("*.") ? 2 : 0)
                 .allSatisfy { $0.isLetter || $0.isNumber || "-_.".contains($0) }
         written = isWhole ? (try? InternationalName.ascii(text)).flatMap { DomainName($0) } : nil
-        let present = state.ownEntry(at: address).map { [$0.name] + $0.aliases } ?? []
+        let present = state.manualEntry(at: address).map { [$0.name] + $0.aliases } ?? []
         if let written, state.zones.apex(of: written) != nil || present.contains(written) {
             name = written
             return
@@ -60,7 +60,7 @@ struct ImportedName {
                 ? "\(address) is in no network with a domain" : "no name can be made of it"
         }
         if state.editableEntry(at: address)?.name == nil,
-            let prefix = state.networks.shownNetwork(withEdge: address)
+            let prefix = state.networks.observedNetwork(withBoundary: address)
         {
             return "\(address) is the network or broadcast address of \(prefix)"
         }
@@ -68,7 +68,7 @@ struct ImportedName {
             return "\(key.owner) is a name of guest \(guest)"
         }
         let isFreeApex = state.zones.zones[key.owner] != nil && state.zones.set(key) == nil
-        return isFreeApex ? nil : state.objection(toName: key.owner, of: address)?.description
+        return isFreeApex ? nil : state.refusal(ofName: key.owner, of: address)?.description
     }
 
     /// Whether one of the operator's records already resolves the name to the address, directly or

@@ -17,8 +17,8 @@ struct ImportedNote {
     mutating func add(_ part: String, line: Int, _ report: inout ListReport) {
         guard !contains(part) else { return }
         let longer = text.isEmpty ? part : "\(text); \(part)"
-        guard longer.utf8.count <= OwnEntry.noteLimitOctets else {
-            let reason = "the note is full at \(OwnEntry.noteLimitOctets) bytes"
+        guard longer.utf8.count <= ManualEntry.noteLimitOctets else {
+            let reason = "the note is full at \(ManualEntry.noteLimitOctets) bytes"
             return report.leaveOut(text: part, line: line, since: reason)
         }
         text = longer

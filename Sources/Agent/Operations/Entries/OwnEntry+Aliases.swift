@@ -3,7 +3,7 @@ import Control
 import Inventory
 import StateStorage
 
-extension OwnEntry {
+extension ManualEntry {
     /// Adds and removes the aliases that a request names. The entry has its new name already.
     mutating func changeAliases(by request: EntryRequest, in state: ReplicatedState)
         throws(ControlError)

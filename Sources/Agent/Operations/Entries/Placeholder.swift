@@ -5,14 +5,14 @@ import Inventory
 /// makes one if a row's name already has an entry at another address, and puts the name in its
 /// note. It is merged into that entry if `address set` or an import moves the entry there.
 struct Placeholder {
-    private let entry: OwnEntry
+    private let entry: ManualEntry
     /// The parts of its note that are no names of the device.
     private let remarks: [String]
 
     /// `nil` unless the entry at `address` is a placeholder for this device.
-    init?(at address: ScopedAddress, for device: OwnEntry, in state: ReplicatedState) {
+    init?(at address: ScopedAddress, for device: ManualEntry, in state: ReplicatedState) {
         guard let name = device.name,
-            let entry = state.ownEntry(at: address), state.givenName(ofEntryAt: address) == nil,
+            let entry = state.manualEntry(at: address), state.storedName(ofEntryAt: address) == nil,
             entry.mac == nil || device.mac == nil || entry.mac == device.mac
         else { return nil }
         let meaning = { (text: String) in
@@ -27,7 +27,7 @@ struct Placeholder {
     var removal: EntryEdit.Change { .init(from: entry.address, to: nil) }
 
     /// The device's entry, completed with the placeholder's MAC address, link and remarks.
-    func merged(into device: OwnEntry) -> OwnEntry {
+    func merged(into device: ManualEntry) -> ManualEntry {
         var merged = device
         merged.mac = device.mac ?? entry.mac
         merged.link = device.link ?? entry.link
@@ -38,7 +38,7 @@ struct Placeholder {
     }
 }
 
-extension OwnEntry {
+extension ManualEntry {
     /// The texts that an import has joined in the note.
     fileprivate var noteParts: [String] { note.split(separator: "; ").map(String.init) }
 }

@@ -56,7 +56,8 @@ struct WrittenNames {
         }
         if isAlias == true { return "the file has a CNAME record for \(name)" }
         guard host.guessedNames.contains(given.text), !given.answers(in: state) else { return nil }
-        if let entry = state.ownEntry(at: given.address), let present = entry.name, present != name,
+        if let entry = state.manualEntry(at: given.address), let present = entry.name,
+            present != name,
             given.text == host.names.first, (entry.mac ?? mac) == (mac ?? entry.mac)
         {
             return "the entry has the name \(present)"
@@ -65,7 +66,7 @@ struct WrittenNames {
         let others = state.zones.addresses(behind: name) ?? []
         guard let other = others.first,
             !others.contains(where: { $0.family == given.address.address.family }),
-            mac == nil || state.ownEntry(at: state.scoped(other, in: nil))?.mac != mac
+            mac == nil || state.manualEntry(at: state.scoped(other, in: nil))?.mac != mac
         else { return nil }
         return "\(name) is the name of \(other)"
     }

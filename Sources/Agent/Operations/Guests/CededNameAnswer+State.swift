@@ -10,8 +10,8 @@ extension CededNameAnswer {
 
     /// Describes the name that the operator gave away, and proposes another for the guest; `nil`
     /// unless that is why the guest has no name.
-    init?(_ nameless: Namelessness?, of id: GuestID, in state: ReplicatedState) {
-        guard let ceded = nameless?.ceded, let domain = ceded.name.parent else { return nil }
+    init?(_ nameless: MissingName?, of id: GuestID, in state: ReplicatedState) {
+        guard let ceded = nameless?.reassigned, let domain = ceded.name.parent else { return nil }
         let stem = "\(ceded.name)".prefix { $0 != "." }.prefix(Self.stemCharacters)
         let usual = "\(stem)-\(state.guests[id]?.guest.kind == .lxc ? "ct" : "vm")"
         let isTaken = HostLabel(usual)?.name(in: domain).map { state.zones.hasRecords(at: $0) }

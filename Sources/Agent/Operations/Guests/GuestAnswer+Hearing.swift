@@ -6,7 +6,7 @@ import Monitor
 extension GuestAnswer.Heard {
     /// An address seen in a VM's traffic, as the API shows it.
     /// - Parameter objection: why the interface could not have the address, if it does not have it.
-    init(_ heard: HeardAddress, on interface: GuestInterface, objection: HearingObjection?) {
+    init(_ heard: HeardAddress, on interface: GuestInterface, objection: HeardAddressRejection?) {
         let evidence =
             switch heard.evidence {
             case .lease, .grant: "a DHCP lease"

@@ -232,7 +232,7 @@ extension ReplicatedState {
 
     /// Throws for the network or broadcast address of a prefix that hosts or guests show.
     func refuseEdge(_ scoped: ScopedAddress) throws(ControlError) {
-        guard let prefix = networks.shownNetwork(withEdge: scoped) else { return }
+        guard let prefix = networks.observedNetwork(withBoundary: scoped) else { return }
         let address = scoped.address
         let wider = (0..<prefix.prefixLength).last { length in
             InterfaceAddress(address, prefixLength: length)?.isEdge == false
@@ -251,7 +251,7 @@ extension ReplicatedState {
         let (address, length) = try IPAddress.checked(text)
         let own = guest.interfaces.filter { !$0.isOtherNIC && (key ?? $0.key) == $0.key }
         let networks = networks.all().filter {
-            $0.network.prefix.contains(address) && $0.network.prefix.isOneNetwork
+            $0.network.prefix.contains(address) && $0.network.prefix.fitsOneLink
         }
         let fitting =
             own.first { $0.addresses.contains { $0.address.network.contains(address) } }
@@ -265,7 +265,7 @@ extension ReplicatedState {
                 remedy: commandHint("pipamctl guest show \(guest.id.vmid) lists its interfaces"))
         }
         let around = networks.filter { $0.network.routingDomain == interface.routingDomain }
-        let known = around.deciding.narrowest?.network.prefix.prefixLength
+        let known = around.authoritativeForPrefix.narrowest?.network.prefix.prefixLength
         let usual = address.family.usualPrefixLength
         if length == nil { try refuseEdge(ScopedAddress(address, in: interface.routingDomain)) }
         // A length that was only guessed rules no address out.
@@ -285,7 +285,8 @@ extension ReplicatedState {
             set.addresses.contains { $0.address.address == used.address }
         }
         let subjects = Set(
-            set.aliases + [set.name ?? "", "guest"] + addresses.map { "\(published($0))" }
+            set.aliases + [set.name ?? "", "guest"]
+                + addresses.map { "\(publishedAddress(for: $0))" }
                 + assignedNames(of: entry).map(\.name.description))
         let findings = status.findings.filter { subjects.contains($0.subject) && !set.isEmpty }
         let conflicts = addresses.sorted().compactMap(addressTable.conflict)
@@ -307,7 +308,7 @@ extension ReplicatedState {
         let rivals = Set(assignedNames(of: holder).flatMap { zones.guests(claiming: $0.name) })
         return rivals.subtracting([holder.guest.id]).sorted().compactMap { id in
             guard guests[id]?.guest.overrides.aliases.isEmpty == false,
-                let ceded = CededNameAnswer(namelessness(of: id), of: id, in: self)
+                let ceded = CededNameAnswer(missingName(of: id), of: id, in: self)
             else { return nil }
             return "the aliases of \(label(of: [id])) are not answered while it has no name"
                 + commandHint("; \(ceded.offer(to: id.vmid))")

@@ -76,7 +76,7 @@ struct GuestOperations: Sendable {
                 && own?.remedies.first != problem.remedies.first
                 && problem.code != own?.code
                 && problem.guests.contains(vmid)
-                && !Namelessness.Cause.allCases.contains { $0.code == problem.code }
+                && !MissingName.Cause.allCases.contains { $0.code == problem.code }
         }
         answer.otherProblems = others.isEmpty ? nil : others.map(explainer.reported)
         answer.isHidden = entry.hiding == nil ? nil : true
@@ -147,7 +147,7 @@ extension GuestListAnswer.GuestSummary {
     ) {
         let guest = entry.guest
         guard let status = state.publicationStatus(of: guest.id) else { return nil }
-        let nameless = state.namelessness(of: guest.id, &validator)
+        let nameless = state.missingName(of: guest.id, &validator)
         let ceded = CededNameAnswer(nameless, of: guest.id, in: state)
         let findings = status.findings.filter { $0.reason != .notRoutable }
         self.init(
@@ -172,7 +172,7 @@ extension GuestListAnswer.GuestSummary {
         aliases = others.isEmpty ? nil : others.map(\.description)
         let published = Set(status.published.compactMap(\.address))
         unpublishedAddresses = entry.usedAddresses.sorted().filter {
-            !$0.address.isLinkLocal && !published.contains(state.published($0))
+            !$0.address.isLinkLocal && !published.contains(state.publishedAddress(for: $0))
         }.map(\.address.description)
     }
 }

@@ -31,12 +31,12 @@ struct GuestView {
             interfaces: interfaces, names: names, addresses: addresses,
             duplicates: duplicates.isEmpty ? nil : duplicates,
             problem: problem)
-        let notes = state.ownEntries(of: guest.id).map(\.note).filter { !$0.isEmpty }
+        let notes = state.manualEntries(of: guest.id).map(\.note).filter { !$0.isEmpty }
         answer.note = notes.isEmpty ? nil : notes.joined(separator: "; ")
         answer.link = state.webLink(of: guest)
         answer.fingerprint = entry.fingerprint
         answer.cededName = CededNameAnswer(
-            state.namelessness(of: guest.id), of: guest.id, in: state)
+            state.missingName(of: guest.id), of: guest.id, in: state)
         let set = guest.overrides
         guard !set.isEmpty else { return answer }
         answer.overrides = GuestOverridesAnswer(
@@ -55,7 +55,7 @@ struct GuestView {
             let heard = interface.heard.map { heard in
                 GuestAnswer.Heard(
                     heard, on: interface,
-                    objection: validator.objection(to: heard, on: interface, of: guest))
+                    objection: validator.rejection(of: heard, on: interface, of: guest))
             }
             shown.heard = heard.isEmpty ? nil : heard
             shown.question = interface.arpResult.map(GuestAnswer.Question.init)

@@ -29,8 +29,9 @@ struct UndoOperations: Sendable {
                     ?? "no recent change of \(person) is kept",
                 remedy: commandHint("pipamctl history names the changes that can be undone"))
         }
-        let later = request.index == nil && !revision.isUndone ? revision.laterRequest : nil
-        guard !revision.isFinal, later == nil else {
+        let later =
+            request.index == nil && !revision.isUndone ? revision.laterIrreversibleRequest : nil
+        guard !revision.isIrreversible, later == nil else {
             let change = request.index.map { "change \($0)" } ?? "the last change of \(person)"
             let command = HistoryItem.command(for: later ?? revision.request)
             let leaving = state.zones.signed.filter(\.value.policy.isLeaving).keys
@@ -43,13 +44,13 @@ struct UndoOperations: Sendable {
                 remedy: "\(other); to keep \(apex) signed, run pipamctl zone dnssec enable \(apex)")
         }
         try revision.requireAccess()
-        if let misled = MisledName.first(undoing: revision, in: state) {
+        if let misled = MisdirectedName.first(undoing: revision, in: state) {
             throw ControlError(misled, remedy: revision.remedy(for: misled))
         }
         let undone = EditAnswer.Undone(
             index: revision.index, time: revision.seconds, user: revision.person,
             request: revision.request)
-        let warnings = state.namesKept(undoing: revision).keptWarnings
+        let warnings = state.dynamicNamesKept(undoing: revision).keptWarnings
         return try PlannedEdit(.undo(order: revision.order), in: state) { answer, _ in
             answer.undoes = undone
             answer.warnings += warnings
@@ -71,7 +72,7 @@ struct UndoOperations: Sendable {
 
 extension ControlError {
     /// Refuses an undo that would lead a name to somebody else.
-    init(_ misled: MisledName, remedy: String) {
+    init(_ misled: MisdirectedName, remedy: String) {
         self = .conflict(
             "\(misled.name) would lead to \(misled.address), which \(misled.use.phrase) by now, "
                 + "so nothing was changed",
@@ -89,9 +90,9 @@ extension [DomainName] {
 
 extension Revision {
     /// Whether the caller of the present request may undo the change.
-    var isUndoableByCaller: Bool { !isUndone && !isFinal && (try? requireAccess()) != nil }
+    var isUndoableByCaller: Bool { !isUndone && !isIrreversible && (try? requireAccess()) != nil }
 
-    fileprivate func remedy(for misled: MisledName) -> String {
+    fileprivate func remedy(for misled: MisdirectedName) -> String {
         if case .zone(let apex)? = steps.first {
             return "free that address first"
                 + commandHint(

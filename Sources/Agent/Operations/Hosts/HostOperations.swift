@@ -151,7 +151,7 @@ extension TopologyAnswer.Duplicate {
             case .address(let address): address.description
             }
         self.init(
-            address: address, isInUseTwice: duplicate.isInUseTwice,
+            address: address, isInUseTwice: duplicate.isUsedByRunningGuests,
             holders: duplicate.holders.compactMap { holder in
                 guard let guest = state.guests[holder.guest]?.guest else { return nil }
                 return TopologyAnswer.Holder(

@@ -18,7 +18,7 @@ struct KeyDomains: Sendable {
                 key.networks.contains { $0.contains(prefix) || prefix.contains($0) }
             }
             .sorted { $0.prefix < $1.prefix }
-        let pools = state.networks.stated().flatMap(\.network.dhcpRanges)
+        let pools = state.networks.configured().flatMap(\.network.dhcpRanges)
         let leased = mapped.filter { prefix, _ in pools.contains { prefix.contains($0.first) } }
         let ofNetworks = (leased.isEmpty ? mapped : leased).map(\.domain)
         let preferred = (given.map { DomainName($0) } + [state.mainDomain]).compactMap(\.self)

@@ -104,7 +104,7 @@ struct KeyOperations: Sendable {
             }
             return try planNewSecret(key)
         }
-        let change = KeyedChange.setRights(key, former: former.rights)
+        let change = UpdateKeyChange.setRights(key, former: former.rights)
         return PlannedEdit(command: key == former ? nil : .keyed(change)) {
             .init(key: .init(key, in: $1))
         }

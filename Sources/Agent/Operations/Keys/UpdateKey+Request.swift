@@ -36,11 +36,11 @@ extension UpdateKey {
             key.subtrees = Set(subtrees + key.subtrees).sorted()
             key.networks = networks + key.networks.filter { !networks.contains($0) }
             key.types = Set(types + key.types + (request.networks.isEmpty ? [] : [.ptr])).sorted()
-            guard key.subtrees.count <= max(subtrees.count, Self.placeLimit),
-                key.networks.count <= max(networks.count, Self.placeLimit)
+            guard key.subtrees.count <= max(subtrees.count, Self.scopeLimit),
+                key.networks.count <= max(networks.count, Self.scopeLimit)
             else {
                 throw .invalid(
-                    "a key can have \(Self.placeLimit) zones, and as many networks",
+                    "a key can have \(Self.scopeLimit) zones, and as many networks",
                     remedy: "replace them with fewer and wider ones, without --add")
             }
         }

@@ -50,7 +50,9 @@ struct ListSelection {
     /// - Parameter guests: those that it belongs to.
     func admits(_ addresses: [ScopedAddress], of guests: [GuestEntry]) -> Bool {
         let isMeant = { (found: ScopedAddress) in
-            addresses.contains { $0 == found || $0.address == state.published(found).address }
+            addresses.contains {
+                $0 == found || $0.address == state.publishedAddress(for: found).address
+            }
         }
         let hasGuest = guests.contains { entry in
             let interfaces = entry.guest.interfaces.filter { interface in
@@ -94,7 +96,9 @@ struct ListSelection {
             guard let pool else { return true }
             // A prefix means its addresses in every routing domain.
             let isNamed = filter.network.flatMap { CIDR($0) } == nil
-            return [address, state.published(address)].contains { pool.subnet.contains($0.address) }
+            return [address, state.publishedAddress(for: address)].contains {
+                pool.subnet.contains($0.address)
+            }
                 && (!isNamed || address.routingDomain == pool.routingDomain)
         }
         switch filter.state {

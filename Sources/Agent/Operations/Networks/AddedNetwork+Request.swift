@@ -44,8 +44,8 @@ extension AddedNetwork {
     }
 
     private mutating func apply(domain: String?, noNames: Bool?) throws(ControlError) {
-        if noNames == false, names == .leftOut { names = .unsaid }
-        if domain == "", case .inDomain = names { names = .unsaid }
+        if noNames == false, names == .leftOut { names = .unspecified }
+        if domain == "", case .inDomain = names { names = .unspecified }
         if noNames == true { names = .leftOut }
         guard let domain, !domain.isEmpty else { return }
         guard noNames != true else {

@@ -21,7 +21,7 @@ extension AddressRow {
         self.init(address: "\(address.address)", routingDomain: address.routingDomain.name)
         holder = entry.holder.map(shown)
         // An entry stands for the records that were made for it.
-        let own = state.ownEntry(at: address)?.name?.description
+        let own = state.manualEntry(at: address)?.name?.description
         others = entry.others.prefix(Self.maximumOthers).map(shown)
             .filter { $0.kind != .record || $0.name != own }
         isConflict = conflicts.includes(entry)
@@ -70,7 +70,7 @@ extension AddressHolder {
             interface = key
             self.mac = mac?.description
             status = entry?.statusWord
-            dnsName = state.name(of: state.published(address), for: id)?.description
+            dnsName = state.name(of: state.publishedAddress(for: address), for: id)?.description
         case .reservation(let reservation):
             self.init(
                 .reservation, name: reservation.option("hostname") ?? "\(reservation.key)",

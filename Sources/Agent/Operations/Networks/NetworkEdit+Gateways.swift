@@ -40,7 +40,7 @@ extension NetworkEdit {
     private func gateways(after change: NetworkChange) -> [IPAddress] {
         guard let new = change.new?.network else { return [] }
         guard new.gateways.isEmpty else { return new.gateways }
-        let after = state.trying(Command(.changeNetwork(change), atSeconds: state.clockSeconds))
+        let after = state.dryRun(Command(.changeNetwork(change), atSeconds: state.clockSeconds))
         return NetworkResolver(after.state, file: networks.file)[new.pool].network.gateways
     }
 }

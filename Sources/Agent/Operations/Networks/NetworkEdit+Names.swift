@@ -18,21 +18,21 @@ extension NetworkEdit {
         let pool = new.network.pool
         guard request.decidesNames || pool != (old ?? pool) else { return }
         if let old, pool != old, new.replacedPrefix == nil { try carryNames(to: &new, from: old) }
-        let known = networks.stated(pool)
+        let known = networks.configured(pool)
         let own = ((known.mapping == nil ? [] : [pool]) + new.replacedPools).compactMap(
             given.mapping
         ).first
         if let own, new.names == .inDomain(own.domain),
             new.network.isAmendment || new.replacedPrefix != nil
         {
-            new.names = .unsaid
+            new.names = .unspecified
         }
-        if new.names == .unsaid, new.replacedPrefix == pool.subnet { new.replacedPrefix = nil }
+        if new.names == .unspecified, new.replacedPrefix == pool.subnet { new.replacedPrefix = nil }
         if let mapping = own ?? (new.network.isAmendment ? known.mapping : nil),
-            ![.unsaid, .inDomain(mapping.domain)].contains(new.names)
+            ![.unspecified, .inDomain(mapping.domain)].contains(new.names)
         {
             let isAsked = request.decidesNames && old != nil || new.replacedPrefix != nil
-            guard mapping.isPlain,
+            guard mapping.hasOnlyDefaults,
                 own == nil || isAsked && known.source != .section
             else { throw refusal(of: known, mappedBy: mapping) }
             if own != nil { new.replacedPrefix = new.replacedPrefix ?? pool.subnet }
@@ -46,15 +46,15 @@ extension NetworkEdit {
     private func carryNames(to new: inout AddedNetwork, from old: ClaimPool) throws(ControlError) {
         let mapping = given.mapping(of: old)
         if new.network.isAmendment {
-            if let mapping, !mapping.isPlain {
-                throw refusal(of: networks.stated(old), mappedBy: mapping)
+            if let mapping, !mapping.hasOnlyDefaults {
+                throw refusal(of: networks.configured(old), mappedBy: mapping)
             }
         } else {
             let grows = new.network.pool.overlaps(old) && new.network.prefix.contains(old.subnet)
-            guard grows, mapping?.isPlain == true else { return }
+            guard grows, mapping?.hasOnlyDefaults == true else { return }
         }
         new.replacedPrefix = old.subnet
-        if mapping != nil, !request.decidesNames { new.names = .unsaid }
+        if mapping != nil, !request.decidesNames { new.names = .unspecified }
     }
 
     private func check(_ domain: DomainName, for known: KnownNetwork) throws(ControlError) {

@@ -20,7 +20,7 @@ extension NetworkEdit {
             warnings.append(
                 "the same holds for \(Wording.count(names.count - warnings.count, "more name"))")
         }
-        for (pool, domain) in losses.leftBehind.sorted(by: { $0.key < $1.key }) {
+        for (pool, domain) in losses.unchangedPartners.sorted(by: { $0.key < $1.key }) {
             let option = domain.map { "--domain \($0.undotted)" } ?? "--no-names"
             warnings.append(
                 "guests keep their old names for their addresses in \(pool)"
@@ -38,7 +38,7 @@ extension NetworkEdit {
         let added = change.new.flatMap { $0.network.isAmendment ? nil : $0.network.pool }
         let removed = change.former.flatMap { $0.network.isAmendment ? nil : $0.network.pool }
         guard (added == nil) != (removed == nil) else { return [] }
-        let before = Set(networks.stated().filter(\.isDeclared).map(\.network.pool))
+        let before = Set(networks.configured().filter(\.isDeclared).map(\.network.pool))
         let after = before.filter { $0 != removed }.union([added].compactMap(\.self))
             .union((given.networks + networks.file.foreman).map(\.pool))
         guard before != after else { return [] }

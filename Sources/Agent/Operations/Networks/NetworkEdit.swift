@@ -13,11 +13,11 @@ struct NetworkEdit {
     /// The settings as they were given, with the file's networks in their routing domains.
     let given: ClusterSettings
 
-    init(_ request: NetworkRequest, in state: ReplicatedState, file: NetworkFile) {
+    init(_ request: NetworkRequest, in state: ReplicatedState, file: LocalNetworkSettings) {
         self.request = request
         self.state = state
         networks = NetworkResolver(state, file: file)
-        given = state.givenSettings.placed(by: state.sdn.layout)
+        given = state.configuredSettings.withRoutingDomains(from: state.sdn.layout)
     }
 
     /// The path of the settings file, for messages.
@@ -40,7 +40,7 @@ struct NetworkEdit {
         if request.routingDomain == nil {
             new.network.routingDomain = state.sdn.layout.routingDomain(of: new.network)
         }
-        let amendment = networks.stated(new.network.pool).command.flatMap {
+        let amendment = networks.configured(new.network.pool).command.flatMap {
             $0.network.isAmendment && ($0.network.name ?? request.network) == request.network
                 ? $0 : nil
         }
@@ -101,7 +101,8 @@ struct NetworkEdit {
         var subject = said.network
         if change.new == nil { subject.prefix = said.replacedPrefix ?? subject.prefix }
         subject.name =
-            networks.stated(subject.pool).values(from: [.section]).name ?? change.new?.network.name
+            networks.configured(subject.pool).values(from: [.section]).name
+            ?? change.new?.network.name
         return subject
     }
 
@@ -115,7 +116,7 @@ struct NetworkEdit {
         let listed = networks.listed
         if let index = try meant(among: listed.map(\.network)) { return listed[index] }
         // A wide mapping is not listed beside the networks in it.
-        let stated = networks.stated()
+        let stated = networks.configured()
         if let index = try meant(among: stated.map(\.network)) { return stated[index] }
         if request.allowUnknown == true, CIDR(request.network) != nil {
             let domain = try request.routingDomain.map(RoutingDomain.checked) ?? .global

@@ -111,7 +111,7 @@ struct NetworkEditOperations: Sendable {
             let networks = NetworkResolver(state, file: file)
             let waits = change.waits(in: state)
             let result = change.new.map {
-                waits ? $0.network : networks.stated(subject.pool).network
+                waits ? $0.network : networks.configured(subject.pool).network
             }
             news += (result?.doubts ?? []).map { "\($0.key): \($0.text)" }
             guard !waits else { return news }
@@ -137,7 +137,7 @@ extension KnownNetwork {
 extension NetworkChangeAnswer {
     fileprivate init(
         _ subject: Network, _ outcome: Outcome, index: UInt64, among conflicts: AddressConflicts,
-        file: NetworkFile, atServers: HeldAddresses
+        file: LocalNetworkSettings, atServers: HeldAddresses
     ) {
         let state = conflicts.state
         let prefix = "\(subject.prefix)"
@@ -151,8 +151,8 @@ extension NetworkChangeAnswer {
         network = conflicts.summaries(of: [known], held: atServers).first
         namedGuests = state.guests.count { id, entry in
             entry.usedAddresses.contains { address in
-                subject.contains(state.published(address))
-                    && state.name(of: state.published(address), for: id) != nil
+                subject.contains(state.publishedAddress(for: address))
+                    && state.name(of: state.publishedAddress(for: address), for: id) != nil
             }
         }
     }
@@ -161,8 +161,8 @@ extension NetworkChangeAnswer {
 extension AddedNetwork {
     fileprivate func hasWaitingChange(in state: ReplicatedState) -> Bool {
         guard let waiting = state.pendingSettings?.settings else { return false }
-        return waiting.successor(of: self, in: state.givenSettings) != nil
-            || state.givenSettings.addedNetworks.contains(self)
+        return waiting.pendingVersion(of: self, in: state.configuredSettings) != nil
+            || state.configuredSettings.addedNetworks.contains(self)
                 && !waiting.addedNetworks.contains(self)
     }
 }
@@ -171,7 +171,7 @@ extension NetworkChange {
     /// Whether this change is among the settings that wait for approval.
     fileprivate func waits(in state: ReplicatedState) -> Bool {
         guard let waiting = state.pendingSettings?.settings else { return false }
-        return waiting.subject(of: self) == new
-            && state.givenSettings.subject(of: self) != new
+        return waiting.addedNetwork(changedBy: self) == new
+            && state.configuredSettings.addedNetwork(changedBy: self) != new
     }
 }

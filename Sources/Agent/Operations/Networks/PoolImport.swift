@@ -14,7 +14,7 @@ struct PoolImport {
 
     /// Leaves out a pool whose server is off or whose network is not known for sure, and one that
     /// `network set` would refuse, as when the settings file has the network's pools.
-    init(_ pools: [DHCPPool], into state: ReplicatedState, file: NetworkFile) {
+    init(_ pools: [DHCPPool], into state: ReplicatedState, file: LocalNetworkSettings) {
         let ranges = pools.prefix(Self.limit).filter(\.isInUse).compactMap(\.range)
         for (known, ranges) in RangeAdvice(state, file: file).holders(of: ranges, in: nil) {
             let new = ranges.filter { !$0.lies(inOneOf: known.network.dhcpRanges) }

@@ -10,9 +10,9 @@ import StateStorage
 /// addresses, and the pools in a DHCP server's settings.
 struct RangeAdvice {
     private let state: ReplicatedState
-    private let file: NetworkFile
+    private let file: LocalNetworkSettings
 
-    init(_ state: ReplicatedState, file: NetworkFile) {
+    init(_ state: ReplicatedState, file: LocalNetworkSettings) {
         self.state = state
         self.file = file
     }
@@ -75,7 +75,7 @@ struct RangeAdvice {
     ) -> String? {
         if case .offsets(let offsets, let interface) = pool.extent {
             let networks = NetworkResolver(state, file: file)
-            let named = networks.pool(named: interface.lowercased()).map { networks.stated($0) }
+            let named = networks.pool(named: interface.lowercased()).map { networks.configured($0) }
             if let known = named ?? (all.count == 1 || interface == "lan" ? home : nil),
                 let range = known.network.prefix.range(at: offsets)
             {
@@ -108,7 +108,7 @@ struct RangeAdvice {
             return listed.filter {
                 $0.network.contains(first) && $0.network.prefix.contains(range.last)
             }
-            .deciding.narrowest?.network.pool
+            .authoritativeForPrefix.narrowest?.network.pool
         }
         return listed.compactMap { known in groups[known.network.pool].map { (known, $0) } }
     }

@@ -109,11 +109,12 @@ struct ScanOperations: Sendable {
         let places = found.devices.compactMap(\.place)
         let routers = network.routers().filter(pool.subnet.contains)
         let (servers, given) = await store.read { state in
-            let gateways = NetworkResolver(state, file: NetworkFile())[pool].network.gateways
+            let gateways = NetworkResolver(state, file: LocalNetworkSettings())[pool].network
+                .gateways
             return (
                 RouterInquiry.servers(
                     watched: state.resolvers.all.map(\.endpoint), gateways: gateways + routers),
-                places.map { state.ownEntry(at: ScopedAddress($0.address))?.name }
+                places.map { state.manualEntry(at: ScopedAddress($0.address))?.name }
             )
         }
         let answers = await network.inquiry.ask(

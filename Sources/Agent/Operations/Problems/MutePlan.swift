@@ -64,7 +64,7 @@ struct MutePlan: Sendable {
         case .host, .ownHost: Array(Set(state.hosts.map(\.name) + state.members.values.map(\.name)))
         case .guest: state.guests.keys.map(\.description)
         case .zone: state.zones.zones.keys.map(\.description)
-        case .provider: Array(state.providers.keys) + state.guestLedgers.keys
+        case .provider: Array(state.providers.keys) + state.ipamLedgers.keys
         case .secondary: secondaries
         case .key: Array(state.updateKeys.keys)
         case .other: []

@@ -30,7 +30,7 @@ struct ProvisioningOperations: Sendable {
     ) -> [ProvisionedAnswer.Entry] {
         var entries: [ProvisionedAnswer.Entry] = []
         for (key, data) in state.zones.provisioned.data {
-            let note = state.provisionNote(of: key)
+            let note = state.provisionMetadata(of: key)
             let set = RecordSet(owner: key.owner, type: key.type, ttlSeconds: 0, data: data)
             entries += set.presentations.map { text in
                 ProvisionedAnswer.Entry(

@@ -16,7 +16,7 @@ extension PlannedEdit<RecordChangeAnswer> {
         guard state.updateKeys[keyName] != nil else {
             throw ControlError(Refusal.unknownKey(name: keyName))
         }
-        var removal = KeyedRemoval(keyName: keyName)
+        var removal = DynamicRecordRemoval(keyName: keyName)
         if !request.name.isEmpty {
             try removal.select(request, in: state)
         } else if let zone = request.zone {
@@ -31,7 +31,7 @@ extension PlannedEdit<RecordChangeAnswer> {
     /// This edit of static records, extended to also remove records written with update keys.
     ///
     /// - Parameter keyName: the key that the request names, if any.
-    func removing(_ removals: [KeyedRemoval], of keyName: String? = nil) -> Self {
+    func removing(_ removals: [DynamicRecordRemoval], of keyName: String? = nil) -> Self {
         var edit = RecordEdit([])
         if case .editRecords(let own)? = command { edit = own }
         edit.keyed = removals
@@ -50,7 +50,7 @@ extension PlannedEdit<RecordChangeAnswer> {
 
 extension RecordChangeAnswer {
     /// Adds changes of records written with update keys to the answer's counts and differences.
-    mutating func add(_ steps: [KeyedStep]) {
+    mutating func add(_ steps: [DynamicRecordStep]) {
         added += steps.count { $0.former == nil }
         changed += steps.count { $0.former != nil && $0.new != nil }
         removed += steps.count { $0.new == nil }
@@ -63,7 +63,7 @@ extension RecordChangeAnswer {
     }
 }
 
-extension KeyedRemoval {
+extension DynamicRecordRemoval {
     /// Narrows it to the request's name, type and data. Throws if the key has no such record.
     fileprivate mutating func select(_ request: RecordRemoveRequest, in state: ReplicatedState)
         throws(ControlError)

@@ -14,7 +14,7 @@ extension PlannedEdit<RecordChangeAnswer> {
     /// - Parameter leases: what it does to records of a key.
     init(
         _ command: Command.Body?, _ review: StaticReview, remarks: [RecordRemark] = [],
-        lines: [RecordSetKey: Int] = [:], zone: DomainName? = nil, leases: [KeyedStep] = []
+        lines: [RecordSetKey: Int] = [:], zone: DomainName? = nil, leases: [DynamicRecordStep] = []
     ) {
         self.init(command: command) { result, state in
             let outcome = RecordChangeAnswer.Outcome(rawValue: result.outcome.rawValue) ?? .done
@@ -27,7 +27,7 @@ extension PlannedEdit<RecordChangeAnswer> {
             answer.consequences =
                 consequences.isEmpty ? nil : consequences.map(EditAnswer.Change.init)
             if let zone, outcome == .done {
-                answer.canUndo = state.reversibleVersion(of: zone).map {
+                answer.canUndo = state.undoableVersion(of: zone).map {
                     $0 == result.index && !state.isUndone(zone)
                 }
             }
@@ -68,11 +68,11 @@ extension PlannedEdit<RecordChangeAnswer> {
         let takesNames = try review.takesNames(replace: edit.takesNames, isDryRun: isDryRun)
         self.init(
             .editRecords(RecordEdit(edit.changes, takesNames: takesNames, in: edit.zone)), review)
-        let displaced = state.displaced(by: changes, in: edit.zone)
+        let displaced = state.displacedGuests(by: changes, in: edit.zone)
         warnings = { state in
             known
                 + displaced.compactMap { id in
-                    CededNameAnswer(state.namelessness(of: id), of: id, in: state).map {
+                    CededNameAnswer(state.missingName(of: id), of: id, in: state).map {
                         "guest \(id) gives its name up" + commandHint("; \($0.offer(to: id.vmid))")
                     }
                 }
@@ -101,7 +101,7 @@ extension PlannedEdit<RecordChangeAnswer> {
 extension EntryMove {
     /// A warning that the entry cannot follow its record to the new address; `nil` if it can.
     fileprivate func warning(in state: ReplicatedState) -> String? {
-        obstacle(in: state).map {
+        blockingReason(in: state).map {
             "\(target) \($0), so the entry stays at \(entry.address), and has its name again "
                 + "when the record leads back there"
         }

@@ -48,7 +48,7 @@ struct RecordOperations: Sendable {
         }
         return try await editor.run(request) { request, state throws(ControlError) in
             try PlannedEdit(removing: request.records, isDryRun: request.dryRun, state)
-                .removing(try KeyedRemoval.listed(request.keyRecords, in: state))
+                .removing(try DynamicRecordRemoval.listed(request.keyRecords, in: state))
         }
     }
 

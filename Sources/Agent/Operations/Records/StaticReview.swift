@@ -37,14 +37,16 @@ struct StaticReview {
         let audit = ZoneAudit(real, in: zones, scope: scope)
         errors = audit.errors()
         warnings = audit.warnings()
-        var displaced = Set(state.displaced(by: real, in: scope.zone))
+        var displaced = Set(state.displacedGuests(by: real, in: scope.zone))
         taken =
             displaced.isEmpty
             ? []
             : real.keys.sorted().filter { key in
-                !state.displaced(by: [key: real[key] ?? nil], in: scope.zone).isEmpty
+                !state.displacedGuests(by: [key: real[key] ?? nil], in: scope.zone).isEmpty
             }
-        if let newApex = scope.newApex { displaced.formUnion(state.displaced(byZone: newApex)) }
+        if let newApex = scope.newApex {
+            displaced.formUnion(state.displacedGuests(byZone: newApex))
+        }
         guests = displaced.map(\.vmid).sorted()
         zoneChange = scope.newApex != nil ? .added : scope.formerApex != nil ? .removed : nil
         self.changes = real

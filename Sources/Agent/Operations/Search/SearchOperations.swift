@@ -59,7 +59,7 @@ private struct Search {
     let conflicts: AddressConflicts
     let held: HeldAddresses
 
-    func answer(_ file: NetworkFile) -> SearchAnswer {
+    func answer(_ file: LocalNetworkSettings) -> SearchAnswer {
         var answer = SearchAnswer(index: state.index, time: nowSeconds)
         let guests = guests
         answer.guestCount = guests.count
@@ -106,8 +106,8 @@ private struct Search {
         var answer = SearchAnswer(index: state.index, time: nowSeconds)
         let found =
             pattern.octets.isEmpty
-            ? state.ownEntries.map(\.address).sorted() : addresses.map(\.item)
-        let devices = found.filter { state.ownEntry(at: $0)?.name != nil }
+            ? state.manualEntries.map(\.address).sorted() : addresses.map(\.item)
+        let devices = found.filter { state.manualEntry(at: $0)?.name != nil }
             .map { state.addressTable.entry(of: $0) }
             .filter { $0.holder?.guest == nil || $0.isConflict }
         answer.addresses = devices.prefix(limit).map {
@@ -249,7 +249,7 @@ private struct Search {
                 ?? claim.guest?.name.flatMap { pattern.match($0) }
             if match != nil { found.append((match, claim.scopedAddress)) }
         }
-        for entry in state.ownEntries {
+        for entry in state.manualEntries {
             let name = ([entry.name] + entry.aliases).compactMap {
                 $0.flatMap { pattern.match($0) }
             }.min()
@@ -300,7 +300,7 @@ private struct Search {
             ? .part : nil
     }
 
-    private func networks(_ file: NetworkFile) -> Found<KnownNetwork> {
+    private func networks(_ file: LocalNetworkSettings) -> Found<KnownNetwork> {
         NetworkResolver(state, file: file).listed.compactMap { known in
             match(known.network).map { (match: $0, item: known) }
         }.sorted { $0.match < $1.match }

@@ -41,8 +41,8 @@ struct TypedName {
 
     /// The entries with this name, else those with this reverse name. An alias does not count:
     /// whoever removes or moves it hardly means the whole device.
-    func entries(in state: ReplicatedState) -> [OwnEntry] {
-        let all = state.ownEntries
+    func entries(in state: ReplicatedState) -> [ManualEntry] {
+        let all = state.manualEntries
         let named = all.filter { matches($0.name) }
         return named.isEmpty ? all.filter { matches($0.reverseName) } : named
     }

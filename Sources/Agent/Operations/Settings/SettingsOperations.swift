@@ -34,7 +34,7 @@ struct SettingsOperations: Sendable {
     func apply() async throws(ControlError) -> ConfigApplyAnswer {
         let (_, whole) = try ownSettings()
         let view = await store.read { SettingsView($0) }
-        let settings = view.rules.readable(whole)
+        let settings = view.rules.compatibleSettings(whole)
         let waiting = Self.waiting(whole.differences(from: settings).map(\.key))
         if waiting != nil { files?.awaitLevel(after: settings) }
         let changed = settings.differences(from: view.settings).count
@@ -45,7 +45,7 @@ struct SettingsOperations: Sendable {
                 held: view.held, reason: waiting)
         }
         let receipt = try await store.submit(
-            .configure(settings, ConfigureTerms(base: view.latestVersion)))
+            .configure(settings, ConfigureConditions(base: view.latestVersion)))
         let after = await store.read { SettingsView($0) }
         switch receipt.outcomes.first {
         case .settings(_, let heldNames):
@@ -84,7 +84,7 @@ struct SettingsOperations: Sendable {
         let state = await store.state
         let change = SetupChange(
             draft, from: state.fileSettings,
-            to: state.rules.readable(ClusterSettings(configuration)),
+            to: state.rules.compatibleSettings(ClusterSettings(configuration)),
             initialZone: InitialZone.name(dataDirectory: configuration.dataDirectory))
         return SetupPreview(of: change, in: state)
     }
@@ -149,7 +149,7 @@ extension HeldSettings {
     init?(in state: borrowing ReplicatedState) {
         guard let pending = state.pendingSettings else { return nil }
         let first = pending.losses.flatMap(\.names).sorted().prefix(Self.listedNames)
-        let successors = state.successors(of: Set(first))
+        let successors = state.pendingRenames(of: Set(first))
         var addresses: [HeldAddress] = []
         for pointer in first {
             guard let lost = state.lostAddress(of: pointer) else { continue }

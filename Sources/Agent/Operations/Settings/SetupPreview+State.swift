@@ -14,7 +14,7 @@ extension SetupPreview {
         guard held != nil || arrival != .whole else { return }
         let earlier = change.renaming.flatMap { former, new in
             // The domain that an earlier change led to may have gone without a redirection.
-            FormerDomains.isOne(new, in: state)
+            FormerDomains.isRedirectedBySetup(new, in: state)
                 ? state.zones.statics.sets[.init(owner: new, type: .dname)]
                 : state.zones.redirection(of: new, to: former)
         }
@@ -61,7 +61,7 @@ extension FormerDomain {
         let inner = zones.zones.keys.filter {
             $0.isAtOrBelow(domain) && ($0 != domain || !zones.isStaticZone(domain))
         }
-        let guests = zones.holds(domain) ? state.displaced(byZone: domain) : []
+        let guests = zones.holds(domain) ? state.displacedGuests(byZone: domain) : []
         var all = records.filter { $0.owner != domain || [.cname, .dname].contains($0.type) }
             .map { "\($0.owner.undotted) \($0.type)" }
         all += inner.sorted().map { "the zone \($0.undotted)" }
@@ -77,7 +77,7 @@ extension FormerDomain {
 
 /// The state as it would be after a command.
 private func applying(_ body: Command.Body, to state: ReplicatedState) -> ReplicatedState {
-    state.trying(Command(body, atSeconds: state.clockSeconds)).state
+    state.dryRun(Command(body, atSeconds: state.clockSeconds)).state
 }
 
 extension ZoneSet {

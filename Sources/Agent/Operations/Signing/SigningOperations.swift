@@ -72,7 +72,7 @@ struct SigningOperations: Sendable {
             keys.append(
                 try key(role, policy, of: apex, beside: keys, stage: .active, now))
         }
-        let order = SigningOrder(apex, policy: policy, keys: keys, base: 0)
+        let order = SigningRequest(apex, policy: policy, keys: keys, base: 0)
         if let refusal = try await store.submit(.signZone(order)).outcomes.first?.refusal {
             guard refusal.reason == .signingChanged else { throw Self.signingError(refusal) }
             throw .conflict(
@@ -85,7 +85,8 @@ struct SigningOperations: Sendable {
     /// Throws if new keys would replace a secondary's copy, whose keys the parent may name.
     private func requireNoSignedCopy(of apex: DomainName) async throws(ControlError) {
         let secondary = await store.read { state in
-            let held = CopyRules(of: apex, among: state.zones, state.transferVerdicts).held
+            let held = SecondaryCopyPolicy(of: apex, among: state.zones, state.transferVerdicts)
+                .held
             return held.filter(\.value.isSigned).keys.min()
                 ?? state.transferVerdicts.held(among: state.zones)[apex]
         }
@@ -256,7 +257,7 @@ struct SigningOperations: Sendable {
         try await store.catchUp()
         let apex = try await zone(called: name)
         let (isSigned, held) = await store.read { state in
-            let rules = CopyRules(of: apex, among: state.zones, state.transferVerdicts)
+            let rules = SecondaryCopyPolicy(of: apex, among: state.zones, state.transferVerdicts)
             return (state.zones.isServedSigned(apex), rules.held.values.map(\.serial))
         }
         guard !isSigned || !held.isEmpty else {
@@ -294,7 +295,7 @@ extension SigningOperations {
         for attempt in 1... {
             let (apex, signed) = try await signedZone(called: zone, mayBeRemoved: mayBeRemoved)
             let (policy, keys) = try make(apex, signed)
-            let order = SigningOrder(
+            let order = SigningRequest(
                 apex, policy: policy, keys: keys, base: signed.version)
             let receipt = try await store.submit(.signZone(order))
             guard let refusal = receipt.outcomes.first?.refusal else { break }

@@ -152,7 +152,7 @@ package struct EventFeed: Sendable {
         }
     }
 
-    private static func sentence(_ settlement: ClaimSettlement) -> String {
+    private static func sentence(_ settlement: ClaimAction) -> String {
         let verb = settlement.action == .confirm ? "confirmed" : "gave up"
         return "\(settlement.key) \(verb) its address of \(settlement.pool)"
     }
@@ -170,7 +170,7 @@ package struct EventFeed: Sendable {
         }
     }
 
-    private static func sentence(_ change: KeyedChange) -> String {
+    private static func sentence(_ change: UpdateKeyChange) -> String {
         if case .update = change { return "update with key \(change.keyName)" }
         return "key \(change.keyName) changed"
     }

@@ -18,7 +18,7 @@ struct ImportPlan: Sendable {
     private let apex: DomainName
     private let sets: [RecordSetKey: RecordSet]
     /// The changes to the records of the update key that takes over the file's DHCP leases.
-    private let keyed: [KeyedStep]
+    private let keyed: [DynamicRecordStep]
     private let version: UInt64
     /// The new properties of the zone; `nil` if they do not change.
     private let zone: StaticZone?

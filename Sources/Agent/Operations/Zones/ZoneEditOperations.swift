@@ -43,7 +43,7 @@ struct ZoneEditOperations: Sendable {
     /// Lets the zone replace the secondaries' copies that are no newer than an imported file.
     private func continueCopies(of file: ZoneFileContent) async throws(ControlError) {
         guard let serial = file.serial else { return }
-        let range = ZoneLineage.Serials(first: nil, last: serial)
+        let range = ZoneLineage.SerialRange(first: nil, last: serial)
         let apex = file.apex
         let isNew = await store.read {
             $0.rules.knowsOwnCopies
@@ -126,7 +126,7 @@ struct ZoneEditOperations: Sendable {
     {
         guard let apex = DomainName(request.zone) else { throw Self.noZone(request.zone) }
         try StaticReview.require(version: request.version, of: state)
-        guard let plan = state.reversal(of: apex, takesNames: request.replace) else {
+        guard let plan = state.zoneUndoPlan(of: apex, takesNames: request.replace) else {
             throw ControlError(Refusal.nothingToUndo(apex))
         }
         // The request is repeated, or asks to redo what was not undone.
@@ -146,7 +146,7 @@ struct ZoneEditOperations: Sendable {
         if plan.isEmpty {
             return PlannedEdit(nil, review, remarks: remarks)
         }
-        if !request.replace, let misled = MisledName.first(in: plan, state) {
+        if !request.replace, let misled = MisdirectedName.first(in: plan, state) {
             throw ControlError(
                 misled,
                 remedy: "free that address first, or add --replace and then correct that record")
@@ -154,7 +154,7 @@ struct ZoneEditOperations: Sendable {
         // Refuses if a guest would lose a name without `replace`.
         let takesNames = request.replace || plan.takesNamesBack
         _ = try review.takesNames(replace: takesNames, isDryRun: request.dryRun)
-        let reversal = ZoneReversal(apex, version: plan.version, takesNames: request.replace)
+        let reversal = ZoneUndo(apex, version: plan.version, takesNames: request.replace)
         return PlannedEdit(
             .reverseZone(reversal), review, remarks: remarks, zone: apex, leases: plan.keyedSteps
         ).warning(review.warnings(replace: takesNames))
@@ -203,7 +203,7 @@ struct ZoneEditOperations: Sendable {
     }
 }
 
-extension ZoneReversalPlan {
+extension ZoneUndoPlan {
     /// How to take a name that a guest keeps, as the end of a sentence; empty for other reasons.
     ///
     /// - Parameter isUndone: whether the rest is undone now, so that this undo cannot be repeated.

@@ -154,7 +154,7 @@ private struct RecordLister {
             let isStatic = given.contains(octets)
             let note = isStatic ? state.staticNote(of: place) : nil
             let isProvisioned = !isStatic && provisioned.contains(octets)
-            let provisionNote = isProvisioned ? state.provisionNote(of: set.key) : nil
+            let provisionNote = isProvisioned ? state.provisionMetadata(of: set.key) : nil
             let guest = isStatic || isProvisioned ? nil : guest
             return RecordItem(
                 zone: zone.apex.description, name: set.key.owner.description,

@@ -89,7 +89,7 @@ struct LocalAgent: Sendable {
     ) async throws -> String? {
         let whole = ClusterSettings(loaded.configuration)
         let (settings, former, version) = await store.read { state in
-            (state.rules.readable(whole), state.fileSettings, state.settingsVersion)
+            (state.rules.compatibleSettings(whole), state.fileSettings, state.settingsVersion)
         }
         guard settings != former else { return nil }
         if mode != .checking {

@@ -39,7 +39,7 @@ package enum OneShot {
         let latecomers = hasAgent ? await latecomers(client) : []
         for body: Command.Body in [
             .configure(
-                ClusterSettings(loaded.configuration), ConfigureTerms(isApproved: true)),
+                ClusterSettings(loaded.configuration), ConfigureConditions(isApproved: true)),
             .reportHosts(collection.hosts),
             .reportGuests(reports.filter { !latecomers.contains($0.guest.id.vmid) }),
             .reportGuests(reports.filter { latecomers.contains($0.guest.id.vmid) }),

@@ -82,7 +82,7 @@ package enum TrialVerb {
         let backup = try await ControlClient(socketPath: socket).octets(
             of: BackupAPI.backup(.init()))
         var state = try BackupFile.content(of: backup).state
-        let settings = state.rules.readable(ClusterSettings(configuration))
+        let settings = state.rules.compatibleSettings(ClusterSettings(configuration))
         _ = try state.apply(Command(.configure(settings), atSeconds: WallClock.nowSeconds()))
         guard state.fileSettings == settings else {
             throw ControlError.conflict(

@@ -66,7 +66,7 @@ package struct AppliedStep: Sendable {
         if case .advance = command.body { expiredClaims = state.expiredClaims }
         switch command.body {
         case .advance, .reportDevices:
-            devices = state.devices.changes.filter { !state.isOnGuest($0.mac) }
+            devices = state.devices.changes.filter { !state.isGuestNIC($0.mac) }
         default: break
         }
         editSteps = state.lastSteps
@@ -119,7 +119,7 @@ package struct AppliedStep: Sendable {
     /// Applies a command to a copy of the state, outside the log.
     package init(trying command: Command, on state: inout ReplicatedState) {
         let context = CommandContext(command, in: state)
-        let trial = state.trying(command)
+        let trial = state.dryRun(command)
         state = trial.state
         self.init(trial.step, context, index: state.index, node: "", in: state)
     }

@@ -18,7 +18,7 @@ extension EditStep {
     func item(_ origin: HistoryItem.Origin) -> HistoryItem? {
         switch self {
         case .entry(let address, let from, let to):
-            let words = { (entry: OwnEntry?) in
+            let words = { (entry: ManualEntry?) in
                 entry.map { $0.phrases.isEmpty ? ["kept"] : $0.phrases } ?? []
             }
             return HistoryItem(
@@ -61,7 +61,7 @@ extension EditStep {
 }
 
 extension HistoryValues.State {
-    fileprivate init(_ entry: OwnEntry) {
+    fileprivate init(_ entry: ManualEntry) {
         self.init(
             name: entry.name?.description, mac: entry.mac?.description,
             aliases: entry.aliases.map(\.description))

@@ -35,8 +35,8 @@ struct UnpublishedState: Sendable {
             let hashes = key.allowsHashLabels ? " with its _dw-p names" : ""
             settings["key \(key.name)"] = (.updateKey, [rights, "for \(key.client)\(hashes)"])
         }
-        for (key, new, old) in state.pendingSettings?.settings.joined.differences(
-            from: state.givenSettings.joined) ?? []
+        for (key, new, old) in state.pendingSettings?.settings.withAddedNetworksMerged.differences(
+            from: state.configuredSettings.withAddedNetworksMerged) ?? []
         {
             let subject = new == nil ? "removal of \(key)" : key
             settings["\(subject) (waits for approval)"] = (.waitingSetting, [new ?? old ?? ""])

@@ -53,7 +53,7 @@ extension ClusterSecret {
     /// Encrypts octets, so that any node with this secret can open them for the same purpose.
     package func seal(_ octets: [UInt8], for purpose: String) throws(SecretError) -> [UInt8] {
         let number = (0..<8).map { UInt8(truncatingIfNeeded: id >> (56 - 8 * UInt64($0))) }
-        let head = [SealedForm.number] + number + RandomOctets.make(Self.saltOctets)
+        let head = [SealedHeader.formatByte] + number + RandomOctets.make(Self.saltOctets)
         let (key, nonce, context) = keys(head, purpose)
         do {
             return try head
@@ -79,7 +79,7 @@ extension ClusterSecret {
 
     /// The number of the secret with which octets were sealed; `nil` if they have another form.
     package static func id(of sealed: [UInt8]) -> UInt64? {
-        sealed.count >= headOctets ? SealedForm.secretID(of: sealed) : nil
+        sealed.count >= headOctets ? SealedHeader.secretID(of: sealed) : nil
     }
 
     /// Derives key and nonce. The random salt makes them different each time.
@@ -110,7 +110,7 @@ extension ClusterSecret {
 
     /// Decrypts the copy that was made for this node.
     init(
-        _ secret: KeptSecret, _ copy: SecretCopy, with key: AgreementKey, in cluster: ClusterID
+        _ secret: StoredSecret, _ copy: SecretCopy, with key: AgreementKey, in cluster: ClusterID
     ) throws(SecretError) {
         let octets: [UInt8]
         do {

@@ -92,7 +92,7 @@ package struct SecretTask: Sendable {
     /// The parts of the replicated state that concern the cluster's secrets.
     private struct View: Sendable {
         let cluster: ClusterID
-        let secrets: [KeptSecret]
+        let secrets: [StoredSecret]
         let needsSecret: Bool
         let readers: [Member]
 

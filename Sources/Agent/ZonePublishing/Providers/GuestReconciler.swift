@@ -68,7 +68,7 @@ package actor GuestReconciler<P: IPAMProvider>: Reconciler {
         let name = name
         let parked = parked
         return await stateStore.read { state in
-            state.guestLedgers[name]?.pending.contains { parked[$0.key] != $0.value } ?? false
+            state.ipamLedgers[name]?.pending.contains { parked[$0.key] != $0.value } ?? false
         }
     }
 
@@ -97,7 +97,7 @@ extension GuestReconciler {
     private func work(under term: UInt64) async -> Work {
         let name = name
         return await stateStore.read { state in
-            let ledger = state.guestLedgers[name]
+            let ledger = state.ipamLedgers[name]
             return Work(
                 term: term, index: state.index, planRequest: state.ipamPlanRequest,
                 pending: ledger?.pending ?? [:], isApproved: state.isApproved(ipamServer: name),
@@ -304,7 +304,7 @@ extension GuestReconciler {
         guard !pending.isEmpty || counted > 0 else { return }
         for start in stride(from: 0, to: max(1, pending.count), by: Self.portionGuests) {
             let part = Array(pending.dropFirst(start).prefix(Self.portionGuests))
-            let report = GuestWriteReport(
+            let report = IPAMWriteReport(
                 server: name, plannedAtIndex: work.index, done: part,
                 counted: start == 0 ? counted : 0)
             try await propose([.recordGuests(report)], work)

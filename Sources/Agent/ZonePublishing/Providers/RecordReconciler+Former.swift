@@ -16,7 +16,8 @@ extension RecordReconciler {
     {
         let unwanted = reading.intactSets.map(\.key).filter { key in
             let marked = key.markedKey ?? key
-            return !work.keys.contains(marked) && work.formerDomains.successor(of: key.owner) == nil
+            return !work.keys.contains(marked)
+                && work.formerDomains.redirectedName(of: key.owner) == nil
         }
         guard !unwanted.isEmpty else { return [] }
         let name = provider.name

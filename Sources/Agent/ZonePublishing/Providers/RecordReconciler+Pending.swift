@@ -22,7 +22,7 @@ extension RecordReconciler {
         for step in plan.groups.flatMap(\.steps) where work.pending[step.key] == nil {
             // A mark that has lost its set goes with that set.
             let key = step.key.markedKey ?? step.key
-            if renewed.contains(key) || work.formerDomains.successor(of: key.owner) != nil {
+            if renewed.contains(key) || work.formerDomains.redirectedName(of: key.owner) != nil {
                 if !request.mayWrite, report.isApproved { due.append(key) }
             } else if !report.left.contains(step.key) {
                 report.drifted.insert(step.key)

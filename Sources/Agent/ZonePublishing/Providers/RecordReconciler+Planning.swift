@@ -109,7 +109,7 @@ extension RecordReconciler {
         }
         let others = request.depth == .pending ? await wantedSets(in: zone) : []
         // No other names of a former domain are known without comparing everything.
-        let isFormer = keys.contains { work.formerDomains.successor(of: $0.owner) != nil }
+        let isFormer = keys.contains { work.formerDomains.redirectedName(of: $0.owner) != nil }
         context.wantedInZone = await stateStore.read { [sets = others + desired.values] state in
             guard !isFormer else { return state.guests.count }
             return Set(sets.filter { !state.zones.isKeyed($0) }.map(\.hostName))

@@ -62,22 +62,22 @@ extension RecordReconciler {
             work.pending = (ledger?.pending ?? [:]).filter { parked[$0.key] != $0.value }
             switch request.depth {
             case .everything:
-                work.wanted = state.wantedSets(for: name).mapValues(former.resolvable)
+                work.wanted = state.wantedSets(for: name).mapValues(former.withResolvableTargets)
                 for set in former.wantedSets(in: state) { work.wanted[set.key] = set }
                 work.pending = ledger?.pending ?? [:]
                 for zone in work.knownZones where state.concernsOurZones(zone, at: name) {
                     work.concernedZones.insert(zone)
                 }
-                work.leftZones = state.zonesLeftBehind(at: name)
+                work.leftZones = state.abandonedZones(at: name)
                 work.hasUnlistedDomain = !UnlistedDomain.all(at: name, in: state).isEmpty
             case .pending:
                 let owners = Set(work.pending.keys.map(\.owner))
-                for owner in owners.union(owners.flatMap(former.predecessors)) {
+                for owner in owners.union(owners.flatMap(former.formerNames)) {
                     for type in RecordType.published {
                         let key = RecordSetKey(owner: owner, type: type)
                         work.wanted[key] =
                             former.wantedSet(key, in: state)
-                            ?? state.wantedSet(key, for: name).map(former.resolvable)
+                            ?? state.wantedSet(key, for: name).map(former.withResolvableTargets)
                     }
                 }
             }
@@ -100,9 +100,9 @@ extension RecordReconciler {
 extension RecordReconciler.Work {
     /// Lets the sets of former domains be compared with the pending ones that they follow.
     fileprivate mutating func addFormerKeys() {
-        optional.formUnion(wanted.keys.filter { formerDomains.successor(of: $0.owner) != nil })
+        optional.formUnion(wanted.keys.filter { formerDomains.redirectedName(of: $0.owner) != nil })
         for key in pending.keys {
-            let followers = formerDomains.predecessors(of: key.owner).map {
+            let followers = formerDomains.formerNames(of: key.owner).map {
                 RecordSetKey(owner: $0, type: key.type)
             }
             keys.formUnion(followers)
@@ -112,6 +112,6 @@ extension RecordReconciler.Work {
 
     /// The guest that a set is about, as the brake counts it: by its name in the present domain.
     func guest(of set: RecordSet) -> DomainName {
-        formerDomains.successor(of: set.hostName) ?? set.hostName
+        formerDomains.redirectedName(of: set.hostName) ?? set.hostName
     }
 }

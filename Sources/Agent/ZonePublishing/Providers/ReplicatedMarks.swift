@@ -24,7 +24,7 @@ struct ReplicatedMarks: MarkStore {
     func keep(
         _ marks: [RecordSetKey: String], stamp: FencingStamp
     ) async throws(ProviderError) {
-        let marks = marks.sorted { $0.key < $1.key }.map { KeptMark($0, text: $1) }
+        let marks = marks.sorted { $0.key < $1.key }.map { StoredMark($0, text: $1) }
         do {
             for start in stride(from: 0, to: marks.count, by: Self.portion) {
                 let portion = Array(marks.dropFirst(start).prefix(Self.portion))

@@ -9,7 +9,7 @@ import Zones
 
 /// Keeps transfers from replacing a copy that this cluster did not make, as they would after the
 /// only host was installed anew. It asks the secondaries of the settings for their copies, and
-/// `CopyRules` judges what they show.
+/// `SecondaryCopyPolicy` judges what they show.
 ///
 /// They are asked in advance, so that the owner hears of a foreign copy early. Silence decides
 /// nothing: a secondary without a finding is asked again when it comes for a transfer.
@@ -91,21 +91,21 @@ package final class CopyGuard: CopyJudge {
         return true
     }
 
-    private func admits(_ request: CopyRequest, by known: CopyRules) async -> Bool {
+    private func admits(_ request: CopyRequest, by known: SecondaryCopyPolicy) async -> Bool {
         var rules = known
         let senders = request.secondaries.map { "\($0)" }
-        if let serial = request.serial, rules.hasMade(serial) {
+        if let serial = request.serial, rules.mayHaveServed(serial) {
             if senders.count == 1 { record([senders[0]: .ours], of: request.zone, beyond: rules) }
             return true
         }
-        if !senders.isEmpty, senders.allSatisfy(rules.isOpen) { return true }
+        if !senders.isEmpty, senders.allSatisfy(rules.allowsTransfer) { return true }
         guard !rules.awaitsSignatures, await !isHeldBelowLevelNine(request.zone) else {
             return false
         }
         guard !senders.isEmpty else {
             return rules.admitsUnlisted(having: request.serial, beside: listed)
         }
-        let closed = request.secondaries.filter { !rules.isOpen(to: "\($0)") }
+        let closed = request.secondaries.filter { !rules.allowsTransfer(to: "\($0)") }
         let answers = await ask([request.zone: closed])[request.zone] ?? [:]
         rules = await self.rules(of: request.zone)
         let found = rules.findings(at: request, of: closed, answers)
@@ -156,7 +156,7 @@ package final class CopyGuard: CopyJudge {
             let unknown = secondaries.filter { secondary in
                 let name = "\(secondary.endpoint)"
                 return (secondary.zones.isEmpty || secondary.zones.contains(zone))
-                    && !rules.isOpen(to: name)
+                    && !rules.allowsTransfer(to: name)
                     && rules.held[name] ?? .signedAtUnknownSerial == .signedAtUnknownSerial
             }
             if !unknown.isEmpty, !rules.awaitsSignatures { open[zone] = unknown.map(\.endpoint) }
@@ -170,7 +170,7 @@ package final class CopyGuard: CopyJudge {
             guard !rules.awaitsSignatures else { continue }
             for case (let secondary, .copy(let copy)) in answers {
                 let finding = rules.finding(copy)
-                guard finding == .ours || !rules.mayBeSignedThere(copy) else { continue }
+                guard finding == .ours || !rules.mayBeInlineSigned(copy) else { continue }
                 record(["\(secondary)": finding], of: zone, beyond: rules)
             }
         }
@@ -182,28 +182,29 @@ package final class CopyGuard: CopyJudge {
 
     // MARK: Findings
 
-    private func rules(of zone: DomainName) async -> CopyRules {
+    private func rules(of zone: DomainName) async -> SecondaryCopyPolicy {
         await stateStore.read { rules(of: zone, in: $0) }
     }
 
-    private func allRules() async -> [DomainName: CopyRules] {
+    private func allRules() async -> [DomainName: SecondaryCopyPolicy] {
         await stateStore.read { state in
             state.zones.zones.mapValues { rules(of: $0.apex, in: state) }
         }
     }
 
     /// In the store's turn, so that a finding is either still here or already in the state.
-    private func rules(of zone: DomainName, in state: ReplicatedState) -> CopyRules {
-        var rules = CopyRules(of: zone, among: state.zones, state.transferVerdicts)
+    private func rules(of zone: DomainName, in state: ReplicatedState) -> SecondaryCopyPolicy {
+        var rules = SecondaryCopyPolicy(of: zone, among: state.zones, state.transferVerdicts)
         if let report = unrecorded.withLock({ $0[zone] }) { rules.record(report) }
         return rules
     }
 
     /// Keeps the findings about secondaries that `rules` do not admit yet.
     private func record(
-        _ found: [String: ZoneLineage.Finding], of zone: DomainName, beyond rules: CopyRules
+        _ found: [String: ZoneLineage.Finding], of zone: DomainName,
+        beyond rules: SecondaryCopyPolicy
     ) {
-        let new = found.filter { !rules.isOpen(to: $0.key) }
+        let new = found.filter { !rules.allowsTransfer(to: $0.key) }
         guard !new.isEmpty else { return }
         unrecorded.withLock { $0[zone, default: .init()].findings.merge(new) { $1 } }
         recording.send()
@@ -236,7 +237,7 @@ package final class CopyGuard: CopyJudge {
     }
 }
 
-extension CopyRules {
+extension SecondaryCopyPolicy {
     /// What secondaries show by their answers, and by a request that may be from one of them. An
     /// AXFR shows nothing: it may be from anybody with that address or key.
     fileprivate func findings(
@@ -254,7 +255,7 @@ extension CopyRules {
             case (.copy(var copy), let serial):
                 // One that signs by itself serves other serials than it has got.
                 if isSole, let serial { copy.serial = serial }
-                let isUndecided = !(isSole && serial != nil) && mayBeSignedThere(copy)
+                let isUndecided = !(isSole && serial != nil) && mayBeInlineSigned(copy)
                 if finding(copy) == .ours || !isUndecided { found[name] = finding(copy) }
             case (.nothing, let serial) where serial == nil || !isSole:
                 found[name] = .ours

@@ -20,9 +20,10 @@ struct ForeignCopy: Sendable {
         // Below level 9, a zone that is being signed gets to secondaries as soon as that is done.
         let signed = verdicts.held(among: zones).filter { zones.signed[$0.key] == nil }
         return zones.zones.keys.sorted().compactMap { apex in
-            let held = CopyRules(of: apex, among: zones, verdicts).held(among: listed).sorted {
-                $0.key < $1.key
-            }
+            let held = SecondaryCopyPolicy(of: apex, among: zones, verdicts).held(among: listed)
+                .sorted {
+                    $0.key < $1.key
+                }
             let holder = signed[apex] ?? held.first(where: \.value.isSigned)?.key
             return (holder ?? held.first?.key).map {
                 ForeignCopy(

@@ -28,7 +28,7 @@ package struct SigningHealth: Sendable {
 
         /// The numbers of the secrets with which the zone's keys are sealed.
         var secrets: Set<UInt64> {
-            Set(keys.compactMap { SealedForm.secretID(of: $0.sealedPrivateKey) })
+            Set(keys.compactMap { SealedHeader.secretID(of: $0.sealedPrivateKey) })
         }
     }
 

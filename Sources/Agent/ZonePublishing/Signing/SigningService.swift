@@ -182,7 +182,7 @@ package struct SigningService: Service {
         _ apex: DomainName, _ view: SigningView, under term: UInt64, atSeconds seconds: UInt64
     ) async throws -> Bool {
         guard let sealed = try signing.keys.sealedAnew(view.keys, of: apex) else { return false }
-        let order = SigningOrder(apex, policy: view.policy, keys: sealed, base: view.version)
+        let order = SigningRequest(apex, policy: view.policy, keys: sealed, base: view.version)
         try await stateStore.submit([.signZone(order)], atSeconds: seconds, underTerm: term)
         return true
     }
@@ -195,7 +195,7 @@ package struct SigningService: Service {
         guard !plan.steps.isEmpty else { return false }
         let changed = try signing.keys.changed(
             view.keys, by: plan.steps, view.policy, of: apex, atSeconds: seconds)
-        let order = SigningOrder(apex, policy: view.policy, keys: changed, base: view.version)
+        let order = SigningRequest(apex, policy: view.policy, keys: changed, base: view.version)
         let receipt = try await stateStore.submit(
             [.signZone(order)], atSeconds: seconds, underTerm: term)
         // It is refused if a person changed the keys meanwhile; the next step uses the new ones.
@@ -230,7 +230,7 @@ struct SigningView: Sendable {
         round = signed.round
         isServed = signed.isServed
         caches = signed.caches
-        advancedSeconds = state.advancedSeconds
+        advancedSeconds = state.leaderClockSeconds
     }
 }
 

@@ -103,7 +103,7 @@ package struct UpdateService: Service {
     private struct View: Equatable, Sendable {
         let keys: [String: UpdateKey]
         let apexes: [String: Set<DomainName>]
-        let secrets: [KeptSecret]
+        let secrets: [StoredSecret]
 
         init(_ state: borrowing ReplicatedState) {
             let zones = state.zones
@@ -140,7 +140,7 @@ package struct UpdateService: Service {
             let view = await stateStore.read { View($0) }
             await notices.review()
             let old = view.keys.values.filter {
-                SealedForm.secretID(of: $0.sealedSecret) != view.secrets.last?.id
+                SealedHeader.secretID(of: $0.sealedSecret) != view.secrets.last?.id
             }
             if await stateStore.lead.isOurs { await reseal(old) }
             let hasChanged = await stateStore.wait(within: .seconds(60)) { View($0) != view }
@@ -153,7 +153,7 @@ package struct UpdateService: Service {
     private func reseal(_ keys: [UpdateKey]) async {
         let commands = keys.compactMap { key -> Command.Body? in
             guard let sealed = try? key.secret(from: secrets, sealedWith: secrets),
-                SealedForm.secretID(of: sealed) != SealedForm.secretID(of: key.sealedSecret)
+                SealedHeader.secretID(of: sealed) != SealedHeader.secretID(of: key.sealedSecret)
             else { return nil }
             return .keyed(.reseal(key.name, former: key.sealedSecret, sealed: sealed))
         }

@@ -64,7 +64,7 @@ extension ZoneUpdate {
 
     /// Why the key may not send this update; `nil` if it may.
     func objection(with key: UpdateKey, in state: ReplicatedState) -> Refusal? {
-        state.objection(to: self, with: key) ?? key.objection(toAdditionsOf: self, in: state.zones)
+        state.refusal(of: self, with: key) ?? key.refusal(ofAdditionsIn: self, in: state.zones)
     }
 }
 

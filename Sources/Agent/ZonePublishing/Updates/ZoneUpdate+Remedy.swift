@@ -85,7 +85,7 @@ extension ZoneUpdate {
         guard let address = name.selfAndAncestors.compactMap({ IPAddress(reverseName: $0) }).first,
             served.contains(where: { $0.contains(address) })
         else { return nil }
-        let stated = state.networks.stated(around: ScopedAddress(address))
+        let stated = state.networks.configured(around: ScopedAddress(address))
         return (stated.map(\.network.prefix) + served)
             .filter { $0.contains(address) }.max { $0.prefixLength < $1.prefixLength }
     }

@@ -26,14 +26,16 @@ package struct DuplicateAddress: Hashable, Sendable {
     package let holders: [DuplicateHolder]
 
     /// Whether at least two running guests have the address.
-    package var isInUseTwice: Bool { Set(holders.filter(\.isRunning).map(\.guest)).count > 1 }
+    package var isUsedByRunningGuests: Bool {
+        Set(holders.filter(\.isRunning).map(\.guest)).count > 1
+    }
 }
 
 extension ReplicatedState {
     /// The MAC addresses that several guests have, and the IP addresses at which several answer;
     /// sorted.
     package var duplicateAddresses: [DuplicateAddress] {
-        let conflicts = addressTable.conflicts(at: guestAddresses.living.shared)
+        let conflicts = addressTable.conflicts(at: guestAddresses.existing.shared)
         let addresses = conflicts.filter { $0.answering.count > 1 }.map { conflict in
             let holders = conflict.answering.compactMap { use in
                 use.guest.map {
@@ -50,8 +52,8 @@ extension ReplicatedState {
     /// templates, which never run, and NICs missing from the Proxmox configuration, which may be on
     /// a guest's internal network.
     private func duplicate(of mac: MACAddress, among ids: Set<GuestID>) -> DuplicateAddress? {
-        let living = ids.compactMap { guests[$0] }.filter { $0.goneAtSeconds == nil }
-        let holders = living.map(\.guest).filter { !$0.isTemplate }.flatMap { guest in
+        let existing = ids.compactMap { guests[$0] }.filter { $0.goneAtSeconds == nil }
+        let holders = existing.map(\.guest).filter { !$0.isTemplate }.flatMap { guest in
             guest.interfaces.filter { $0.mac == mac && !$0.isOtherNIC }.map {
                 DuplicateHolder(
                     guest: guest.id, interface: $0.key, isRunning: guest.runState == .running)

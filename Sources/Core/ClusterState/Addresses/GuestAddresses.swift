@@ -4,30 +4,30 @@ import Inventory
 /// their interfaces show.
 struct GuestAddresses: Sendable {
     /// The addresses of the guests that currently exist.
-    private(set) var living = AddressIndex<GuestID>()
+    private(set) var existing = AddressIndex<GuestID>()
     /// Destroyed guests, until their grace time is over.
     private(set) var destroyed = AddressIndex<GuestID>()
     /// Guests of a restored backup that are not back yet.
     private(set) var missing = AddressIndex<GuestID>()
     /// The addresses that existing guests do not have yet, and get at their next start.
-    private(set) var next = AddressIndex<GuestID>()
+    private(set) var atNextStart = AddressIndex<GuestID>()
     /// The addresses seen in the traffic of existing guests, whether accepted as theirs or not.
     private(set) var heard = AddressIndex<GuestID>()
-    /// The addresses in `heard`, plus those that a guest has only sent replies for.
+    /// The addresses in `heardAddresses`, plus those that a guest has only sent replies for.
     private(set) var heardOrAnswered = AddressIndex<GuestID>()
     /// For each observed network, the number of existing guests' NICs that show it.
-    private(set) var sightings: [NetworkSighting: Int] = [:]
+    private(set) var networkSightingCounts: [NetworkSighting: Int] = [:]
     /// For each gateway address, the number of existing guests' NICs that use it.
-    private(set) var gateways: [ScopedAddress: Int] = [:]
+    private(set) var gatewayCounts: [ScopedAddress: Int] = [:]
     /// The addresses of the guests that changed since the address table was last settled.
-    var touched: Set<ScopedAddress> = []
+    var changed: Set<ScopedAddress> = []
     /// The addresses that guests have given up since the address table was last settled.
-    var left: Set<ScopedAddress> = []
+    var released: Set<ScopedAddress> = []
 
     /// All guests that have an address, living or not; sorted.
     subscript(address: ScopedAddress) -> [GuestID] {
         let gone = missing[address] + destroyed[address]
-        return gone.isEmpty ? living[address] : (living[address] + gone).sorted()
+        return gone.isEmpty ? existing[address] : (existing[address] + gone).sorted()
     }
 
     /// Records that a guest came, changed or was removed.
@@ -36,35 +36,40 @@ struct GuestAddresses: Sendable {
         let after = entry?.usedAddresses ?? []
         let wasGone = former?.goneAtSeconds != nil
         let isGone = entry?.goneAtSeconds != nil
-        touched.formUnion(before)
-        touched.formUnion(after)
-        left.formUnion(before.subtracting(after))
+        changed.formUnion(before)
+        changed.formUnion(after)
+        released.formUnion(before.subtracting(after))
         let wasMissing = former?.isMissing ?? false
         let isMissing = entry?.isMissing ?? false
         guard
             wasGone != isGone || wasMissing != isMissing
                 || former?.guest.interfaces != entry?.guest.interfaces
         else { return }
-        living.move(id, from: wasGone ? [] : before, to: isGone ? [] : after)
+        existing.move(id, from: wasGone ? [] : before, to: isGone ? [] : after)
         missing.move(id, from: wasMissing ? before : [], to: isMissing ? after : [])
         destroyed.move(
             id, from: wasGone && !wasMissing ? before : [], to: isGone && !isMissing ? after : [])
-        next.move(id, from: former?.nextAddresses ?? [], to: entry?.nextAddresses ?? [])
+        atNextStart.move(id, from: former?.nextAddresses ?? [], to: entry?.nextAddresses ?? [])
         heard.move(
-            id, from: former?.heard(.announcement) ?? [], to: entry?.heard(.announcement) ?? [])
-        heardOrAnswered.move(id, from: former?.heard(.reply) ?? [], to: entry?.heard(.reply) ?? [])
-        if let former, !wasGone { count(former.guest, by: -1) }
-        if let entry, !isGone { count(entry.guest, by: 1) }
+            id, from: former?.heardAddresses(withEvidence: .announcement) ?? [],
+            to: entry?.heardAddresses(withEvidence: .announcement) ?? [])
+        heardOrAnswered.move(
+            id, from: former?.heardAddresses(withEvidence: .reply) ?? [],
+            to: entry?.heardAddresses(withEvidence: .reply) ?? [])
+        if let former, !wasGone { adjustCounts(former.guest, by: -1) }
+        if let entry, !isGone { adjustCounts(entry.guest, by: 1) }
     }
 
     /// Adds `change` to the reference counts of the guest's gateways and networks.
-    private mutating func count(_ guest: Guest, by change: Int) {
+    private mutating func adjustCounts(_ guest: Guest, by change: Int) {
         // Other NICs may be inner networks, which are nobody else's.
         for interface in guest.interfaces where !interface.isOtherNIC {
             for gateway in interface.gateways {
-                gateways.add(change, to: ScopedAddress(gateway, in: interface.routingDomain))
+                gatewayCounts.add(change, to: ScopedAddress(gateway, in: interface.routingDomain))
             }
-            for sighting in interface.networkSightings { sightings.add(change, to: sighting) }
+            for sighting in interface.networkSightings {
+                networkSightingCounts.add(change, to: sighting)
+            }
         }
     }
 }
@@ -80,10 +85,12 @@ extension GuestEntry {
     }
 
     /// The addresses seen in the guest's own traffic with at least this strength of evidence.
-    fileprivate func heard(_ least: HeardAddress.Evidence) -> Set<ScopedAddress> {
+    fileprivate func heardAddresses(withEvidence minimum: HeardAddress.Evidence) -> Set<
+        ScopedAddress
+    > {
         guard goneAtSeconds == nil else { return [] }
         return guest.interfaces.reduce(into: []) { addresses, interface in
-            for heard in interface.heard where heard.evidence >= least && heard.otherMAC == nil {
+            for heard in interface.heard where heard.evidence >= minimum && heard.otherMAC == nil {
                 addresses.insert(ScopedAddress(heard.address, in: interface.routingDomain))
             }
         }

@@ -1,7 +1,7 @@
 package import Inventory
 
 /// Why an address that was heard on a guest's port is not accepted as the guest's.
-package enum HearingObjection: Hashable, Sendable, CustomStringConvertible {
+package enum HeardAddressRejection: Hashable, Sendable, CustomStringConvertible {
     case onlyReply
     case announcedByOthers
     case notFromMAC
@@ -39,7 +39,7 @@ package struct HeardAddressValidator {
     let state: ReplicatedState
     private lazy var networks = KnownNetworkIndex(state.networks.all(withHeard: false))
     /// The addresses accepted for guests in reports that have not been applied to the state yet.
-    private var given: [ScopedAddress: AddressUse] = [:]
+    private var reservedInBatch: [ScopedAddress: AddressUse] = [:]
 
     /// Do not keep the validator for long: it retains a copy of the state.
     package init(_ state: ReplicatedState) {
@@ -48,9 +48,10 @@ package struct HeardAddressValidator {
 
     /// Reserves an address for a NIC, so that this validator refuses it to other guests. This
     /// covers the time until the guest's report is applied to the state.
-    package mutating func give(_ address: IPAddress, to interface: GuestInterface, of guest: Guest)
-    {
-        given[ScopedAddress(address, in: interface.routingDomain)] =
+    package mutating func reserve(
+        _ address: IPAddress, to interface: GuestInterface, of guest: Guest
+    ) {
+        reservedInBatch[ScopedAddress(address, in: interface.routingDomain)] =
             AddressUse(heardOn: interface, of: guest.id)
     }
 
@@ -59,76 +60,81 @@ package struct HeardAddressValidator {
     ///
     /// - Parameter hasAnswered: the VM answered a probe for the address that was sent to the NIC's
     ///   MAC address.
-    package mutating func objection(
-        to heard: HeardAddress, on interface: GuestInterface, of guest: Guest,
+    package mutating func rejection(
+        of heard: HeardAddress, on interface: GuestInterface, of guest: Guest,
         hasAnswered: Bool = false
-    ) -> HearingObjection? {
+    ) -> HeardAddressRejection? {
         guard heard.evidence > .reply else { return .onlyReply }
         if let mac = heard.otherMAC, !hasAnswered { return .otherMAC(mac) }
         if case .v6(let address) = heard.address, !heard.isIPv6Lease {
             guard interface.mac.map(address.isEUI64) ?? false else { return .notFromMAC }
         }
-        if let tag = heard.tag, !carries(tag, interface, guest) { return .vlanNotCarried(tag) }
+        if let tag = heard.tag, !portForwards(tag, interface, guest) { return .vlanNotCarried(tag) }
         let prefix = prefixStatus(of: heard.address, on: interface, of: guest)
-        if let objection = objection(to: heard, on: interface, in: prefix) { return objection }
+        if let rejection = prefixRejection(of: heard, on: interface, in: prefix) {
+            return rejection
+        }
         let mayBeUnmapped = heard.address.isIPv4 || state.settings.naming.mayInherit(heard.address)
         guard mayBeUnmapped || isMapped(heard.address, on: interface) else { return .unmapped }
-        if let held = holder(against: heard, on: interface, of: guest) { return held }
-        if !heard.hasStrongEvidence, !hasAnswered, isShared(heard.address, on: interface, of: guest)
+        if let held = rejectionByHolder(of: heard, on: interface, of: guest) { return held }
+        if !heard.hasStrongEvidence, !hasAnswered,
+            isHeardFromOtherGuest(heard.address, on: interface, of: guest)
         {
             return .announcedByOthers
         }
-        return prefix == nil && isElsewhere(heard, interface) ? .otherNetwork : nil
+        return prefix == nil && belongsToOtherLink(heard, interface) ? .otherNetwork : nil
     }
 
     /// Checks an IPv6 address against the status of its prefix in the link's router advertisements.
     /// Returns the reason to reject it, or `nil`.
-    private func objection(
-        to heard: HeardAddress, on interface: GuestInterface, in prefix: LinkPrefix.Status?
-    ) -> HearingObjection? {
+    private func prefixRejection(
+        of heard: HeardAddress, on interface: GuestInterface, in prefix: LinkPrefix.Status?
+    ) -> HeardAddressRejection? {
         guard heard.address.isIPv6, prefix?.isValid != true else { return nil }
         if prefix == .ended || prefix != nil && !heard.isIPv6Lease { return .prefixEnded }
         // A guest that moved to another link keeps its old addresses, and may still send from them.
         if interface.addressesBeforeMove.contains(heard.address) { return .formerLink }
         // Unless the DHCPv6 server's reply was seen, a guest could fake a lease of any address.
-        let isMadeUp = heard.evidence == .lease && prefix == nil
-        return isMadeUp && !isMapped(heard.address, on: interface) ? .otherNetwork : nil
+        let mayBeForged = heard.evidence == .lease && prefix == nil
+        return mayBeForged && !isMapped(heard.address, on: interface) ? .otherNetwork : nil
     }
 
     /// Whether a NIC may get a former IPv6 address back after its VM answered a probe for it.
-    package func mayReturn(_ heard: HeardAddress, to interface: GuestInterface, of guest: Guest)
+    package func mayRegain(_ heard: HeardAddress, to interface: GuestInterface, of guest: Guest)
         -> Bool
     {
         let prefix = prefixStatus(of: heard.address, on: interface, of: guest)
-        return objection(to: heard, on: interface, in: prefix) == nil
-            && holder(against: heard, on: interface, of: guest) == nil
+        return prefixRejection(of: heard, on: interface, in: prefix) == nil
+            && rejectionByHolder(of: heard, on: interface, of: guest) == nil
     }
 
     /// Whether the address lies in a network whose guests get names.
     package func isMapped(_ address: IPAddress, on interface: GuestInterface) -> Bool {
         let address = ScopedAddress(address, in: interface.routingDomain)
-        return state.settings.naming.mapping(for: state.published(address)) != nil
+        return state.settings.naming.mapping(for: state.publishedAddress(for: address)) != nil
     }
 
     /// Whether the address was heard from another guest too.
-    package func isShared(_ address: IPAddress, on interface: GuestInterface, of guest: Guest)
+    package func isHeardFromOtherGuest(
+        _ address: IPAddress, on interface: GuestInterface, of guest: Guest
+    )
         -> Bool
     {
         state.guestAddresses.heard[ScopedAddress(address, in: interface.routingDomain)]
             .compactMap { state.guests[$0]?.guest }
-            .contains { $0.id.vmid != guest.id.vmid && !state.addressTable.yields($0) }
+            .contains { $0.id.vmid != guest.id.vmid && !state.addressTable.isTemplate($0) }
     }
 
     /// Returns the address with a prefix length: that of its lease, else of its network, else the
     /// family's default. If a guessed length would make it a network or broadcast address, /32 is
     /// used instead, because every address of a routed subnet is usable.
-    package mutating func completed(
+    package mutating func withPrefixLength(
         _ heard: HeardAddress, on interface: GuestInterface
     ) -> InterfaceAddress? {
-        let usual = heard.address.family.usualPrefixLength
+        let defaultLength = heard.address.family.usualPrefixLength
         let known = network(of: heard.address, on: interface)?.network.prefix.prefixLength
         let found = InterfaceAddress(
-            heard.address, prefixLength: heard.prefixLength ?? known ?? usual)
+            heard.address, prefixLength: heard.prefixLength ?? known ?? defaultLength)
         guard found.map(AddressClass.isNetworkOrBroadcast) == true,
             (heard.prefixLength ?? prefixLength(of: heard.address, on: interface)) == nil
         else { return found }
@@ -140,7 +146,7 @@ package struct HeardAddressValidator {
     package mutating func prefixLength(of address: IPAddress, on interface: GuestInterface) -> Int?
     {
         network(of: address, on: interface).flatMap {
-            $0.hasStatedPrefix || !$0.ports.isEmpty ? $0.network.prefix.prefixLength : nil
+            $0.hasConfiguredPrefix || !$0.ports.isEmpty ? $0.network.prefix.prefixLength : nil
         }
     }
 
@@ -148,24 +154,28 @@ package struct HeardAddressValidator {
         -> KnownNetwork?
     {
         let address = ScopedAddress(address, in: interface.routingDomain)
-        return networks.byPrefix.containing(address).deciding.filter(\.network.prefix.isOneNetwork)
-            .narrowest
+        return networks.byPrefix.containing(address).authoritativeForPrefix.filter(
+            \.network.prefix.fitsOneLink
+        )
+        .narrowest
     }
 
-    private func holder(
-        against heard: HeardAddress, on interface: GuestInterface, of guest: Guest
-    ) -> HearingObjection? {
+    private func rejectionByHolder(
+        of heard: HeardAddress, on interface: GuestInterface, of guest: Guest
+    ) -> HeardAddressRejection? {
         let address = ScopedAddress(heard.address, in: interface.routingDomain)
-        let applicant = Applicant.heard(heard, on: interface, of: guest)
-        if let use = state.addressTable.objection(to: address, for: applicant) {
+        let requester = AddressRequester.heard(heard, on: interface, of: guest)
+        if let use = state.addressTable.blockingUse(of: address, for: requester) {
             return use.isGateway ? .gateway : .held(by: use)
         }
-        return given[address].flatMap { $0.guest?.vmid == guest.id.vmid ? nil : .held(by: $0) }
+        return reservedInBatch[address].flatMap {
+            $0.guest?.vmid == guest.id.vmid ? nil : .held(by: $0)
+        }
     }
 
     /// Whether the NIC's bridge port forwards frames with this VLAN tag. A bridge that is not VLAN
     /// aware forwards every tag, unless the port is in a VLAN itself.
-    private func carries(_ tag: VLANID, _ interface: GuestInterface, _ guest: Guest) -> Bool {
+    private func portForwards(_ tag: VLANID, _ interface: GuestInterface, _ guest: Guest) -> Bool {
         guard let attachment = interface.attachment, let bridge = attachment.bridge else {
             return false
         }
@@ -177,15 +187,17 @@ package struct HeardAddressValidator {
     /// Whether the address belongs on another bridge or VLAN. It does if the port has networks of
     /// this family, none of them contains the address, and either one of them was declared or the
     /// address's network is known on other ports.
-    private mutating func isElsewhere(_ heard: HeardAddress, _ interface: GuestInterface) -> Bool {
+    private mutating func belongsToOtherLink(_ heard: HeardAddress, _ interface: GuestInterface)
+        -> Bool
+    {
         guard let bridge = interface.bridge else { return false }
         let address = ScopedAddress(heard.address, in: interface.routingDomain)
         let port = KnownNetwork.Port(bridge: bridge, vlan: heard.tag ?? interface.vlan)
-        let around = networks.byPrefix.containing(address)
+        let containing = networks.byPrefix.containing(address)
         guard let hasDeclared = networks.hasDeclared[port]?[address.address.family],
-            !around.contains(where: { $0.ports.contains(port) })
+            !containing.contains(where: { $0.ports.contains(port) })
         else { return false }
-        return hasDeclared || around.contains { !$0.ports.isEmpty }
+        return hasDeclared || containing.contains { !$0.ports.isEmpty }
     }
 }
 
@@ -209,7 +221,7 @@ private struct KnownNetworkIndex {
 extension ReplicatedState {
     /// Whether hosts may capture frames on a guest's ports. They may not if the guest is ignored,
     /// hidden or excluded by the guest filter.
-    package func mayListen(to vmid: UInt32) -> Bool {
+    package func mayCaptureTraffic(of vmid: UInt32) -> Bool {
         guard let entry = guest(numbered: vmid) else { return false }
         return entry.hiding == nil && !entry.guest.settings.isIgnored
             && settings.naming.filter.objection(to: entry.guest) == nil

@@ -5,7 +5,7 @@ import Zones
 package struct RefusedAddress: Hashable, Sendable {
     package let interface: GuestInterface
     package let heard: HeardAddress
-    package let objection: HearingObjection
+    package let objection: HeardAddressRejection
 }
 
 extension HeardAddressValidator {
@@ -30,19 +30,20 @@ extension HeardAddressValidator {
             where heard.address.isIPv4 && heard.evidence > .reply
                 && (!isNamed || heard.hasStrongEvidence)
             {
-                guard let objection = refusal(of: heard, on: interface, of: guest) else { continue }
+                guard let objection = reportableRejection(of: heard, on: interface, of: guest)
+                else { continue }
                 refused.append(
                     RefusedAddress(interface: interface, heard: heard, objection: objection))
             }
         }
         return refused.max { $0.heard.weight < $1.heard.weight }
-            ?? guest.interfaces.compactMap { answeredOnly(on: $0, of: guest) }.first
+            ?? guest.interfaces.compactMap { soleReplyOnlyAddress(on: $0, of: guest) }.first
     }
 
     /// Two addresses of a NIC whose frames do not tell which is the VM's own: the one that it is
     /// known by, which was only the source of packets, and one that it sends ARP requests from.
     /// Either may be a floating address or that of a jail. `nil` if there is no such pair.
-    package mutating func ambiguity(on interface: GuestInterface, of guest: Guest)
+    package mutating func ambiguousAddresses(on interface: GuestInterface, of guest: Guest)
         -> (known: IPAddress, other: IPAddress)?
     {
         guard !interface.addresses(of: .ipv4).contains(where: { $0.origin == .assigned }) else {
@@ -60,8 +61,8 @@ extension HeardAddressValidator {
                 return other.address.isIPv4 && other.evidence == .request && other.tag == known.tag
                     && !other.isAdded(to: known) && !isSilent && !guest.has(other.address)
                     && isMapped(other.address, on: interface)
-                    && !isShared(other.address, on: interface, of: guest)
-                    && objection(to: other, on: interface, of: guest) == nil
+                    && !isHeardFromOtherGuest(other.address, on: interface, of: guest)
+                    && rejection(of: other, on: interface, of: guest) == nil
             }
             if let other { return (known.address, other.address) }
         }
@@ -69,7 +70,7 @@ extension HeardAddressValidator {
     }
 
     /// The addresses that a NIC has only replied for, on its port or to a scan.
-    package func replies(on interface: GuestInterface) -> [HeardAddress] {
+    package func replyOnlyAddresses(on interface: GuestInterface) -> [HeardAddress] {
         let table = state.behindGuests
         let scanned = Set(interface.mac.map(table.addresses(of:)) ?? []).sorted().flatMap(table.at)
             .filter { device in
@@ -85,15 +86,18 @@ extension HeardAddressValidator {
     /// For a NIC without an IPv4 address, the single unused address that it sends ARP replies for,
     /// if any. A quiet VM is seen only in replies, and so is the second of two NICs in one network,
     /// since Linux sends through the first.
-    private func answeredOnly(on interface: GuestInterface, of guest: Guest) -> RefusedAddress? {
+    private func soleReplyOnlyAddress(on interface: GuestInterface, of guest: Guest)
+        -> RefusedAddress?
+    {
         guard !interface.addresses.contains(where: { $0.address.address.isIPv4 }) else {
             return nil
         }
-        let open = replies(on: interface).filter { heard in
+        let unused = replyOnlyAddresses(on: interface).filter { heard in
             let address = ScopedAddress(heard.address, in: interface.routingDomain)
             return !state.addressTable.isUsed(address, besidesRepliesOf: guest)
         }
-        guard open.count == 1, let heard = open.first, isMapped(heard.address, on: interface) else {
+        guard unused.count == 1, let heard = unused.first, isMapped(heard.address, on: interface)
+        else {
             return nil
         }
         return RefusedAddress(interface: interface, heard: heard, objection: .onlyReply)
@@ -101,28 +105,29 @@ extension HeardAddressValidator {
 
     /// Why an address seen in a NIC's traffic is not accepted; `nil` if it is accepted, or if its
     /// refusal is not worth reporting.
-    private mutating func refusal(
+    private mutating func reportableRejection(
         of heard: HeardAddress, on interface: GuestInterface, of guest: Guest
-    ) -> HearingObjection? {
-        let counted = interface.addresses.filter { found in
+    ) -> HeardAddressRejection? {
+        let accepted = interface.addresses.filter { found in
             let tag = interface.heard.first { $0.address == found.address.address }?.tag
             return found.address.address.isIPv4 && !found.isGivenUp
                 && (tag == heard.tag || found.origin != .heard)
         }
-        guard !counted.isEmpty else {
+        guard !accepted.isEmpty else {
             // Linux sends ARP for one interface's address on the others too.
             let isOwn = guest.interfaces.flatMap(\.addresses).contains {
                 $0.address.address == heard.address
             }
-            return isOwn ? nil : objection(to: heard, on: interface, of: guest)
+            return isOwn ? nil : rejection(of: heard, on: interface, of: guest)
         }
         // Only another guest takes a chosen address. Beside one that is set, that is no loss.
-        guard !counted.contains(where: { $0.origin == .assigned }),
-            counted.contains(where: { $0.origin == .heard && $0.address.address == heard.address }),
+        guard !accepted.contains(where: { $0.origin == .assigned }),
+            accepted.contains(where: { $0.origin == .heard && $0.address.address == heard.address }
+            ),
             state.guests(using: ScopedAddress(heard.address, in: interface.routingDomain)).count
                 > 1,
-            case .held(let use)? = objection(
-                to: heard, on: interface, of: guest, hasAnswered: true),
+            case .held(let use)? = rejection(
+                of: heard, on: interface, of: guest, hasAnswered: true),
             let other = use.guest,
             state.guests[other]?.guest.runState != .stopped || !state.zones.hasName(guest.id)
         else { return nil }

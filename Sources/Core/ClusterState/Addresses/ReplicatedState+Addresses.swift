@@ -10,12 +10,12 @@ extension ReplicatedState {
 
     /// The living guests that have an address on an interface, sorted.
     package func guests(using address: ScopedAddress) -> [GuestID] {
-        guestAddresses.living[address]
+        guestAddresses.existing[address]
     }
 
     /// The MAC addresses that an address is claimed or reserved for, sorted. An offer is made
     /// before it is known which interface gets the address, and does not count.
-    func macAddresses(keeping address: ScopedAddress) -> [MACAddress] {
+    func macAddresses(reservedFor address: ScopedAddress) -> [MACAddress] {
         guard let claim = claimTable.claim(on: address) else { return [] }
         let reserved = reservationTable.reservations(of: address).filter { $0.key.mac != nil }
         let keys = reserved.map(\.key) + (claim.isOffer ? [] : [claim.key])
@@ -23,14 +23,14 @@ extension ReplicatedState {
     }
 
     /// The address as DNS has it, after the operator's translations.
-    package func published(_ address: ScopedAddress) -> ScopedAddress {
+    package func publishedAddress(for address: ScopedAddress) -> ScopedAddress {
         ScopedAddress(
             settings.naming.selection.published(for: address.address), in: address.routingDomain)
     }
 
     /// The networks that the operator declared or amended, here or in Proxmox's SDN.
     func declaredNetworks(overlapping pool: ClaimPool) -> [Network] {
-        statedNetworks.index.overlapping(pool) + sdn.networkIndex.overlapping(pool)
+        configuredNetworks.index.overlapping(pool) + sdn.networkIndex.overlapping(pool)
     }
 
     /// The numeric ranges of the declared networks nested inside a pool. Address selection for the
@@ -38,14 +38,14 @@ extension ReplicatedState {
     ///
     /// - Parameter ranges: where to choose. One that lies wholly in an inner network means that
     ///   network.
-    package func innerNumbers(
+    package func nestedNetworkRanges(
         of pool: ClaimPool, choosingIn ranges: [ClosedRange<UInt128>] = []
     ) -> [ClosedRange<UInt128>] {
         guard rules.replay.tiesClaimsToGuests else { return [] }
-        let inner = declaredNetworks(overlapping: pool).filter {
+        let nested = declaredNetworks(overlapping: pool).filter {
             !$0.isAmendment && $0.prefix.prefixLength > pool.subnet.prefixLength
         }
-        return inner.map(\.prefix.numbers).filter { numbers in
+        return nested.map(\.prefix.numbers).filter { numbers in
             !ranges.contains { $0.clamped(to: numbers) == $0 }
         }
     }
@@ -56,48 +56,51 @@ extension ReplicatedState {
 extension ReplicatedState {
     /// The most guests sharing one address that are all rewritten at IPAM servers when its holder
     /// may have changed. More than that suggests an internal network, or a known mistake.
-    private static let rivalLimit = 64
+    private static let sharingGuestLimit = 64
 
     /// Brings up to date what follows from the addresses that a command has touched: claims that
     /// follow guests, the PTR records that are kept, and what IPAM servers show.
-    mutating func settleAddresses() {
-        let touched = guestAddresses.touched.union(claimTable.touched)
-        defer { forgetTouchedAddresses() }
+    mutating func processChangedAddresses() {
+        let changed = guestAddresses.changed.union(claimTable.changed)
+        defer { clearChangedAddresses() }
         guard rules.replay.sharesAddressTable else { return }
-        for address in touched {
+        for address in changed {
             let claim = claimTable.claim(on: address)
-            if let claim, following(claim) != claim { claimTable.put(following(claim)) }
+            if let claim, updatedForGuests(claim) != claim {
+                claimTable.put(updatedForGuests(claim))
+            }
             if let claim { endIfTakenFromMissingGuest(claim) }
-            settleEndedClaim(on: address)
-            let kept = macAddresses(keeping: address)
-            let isKeptAnew = kept != (zones.keptPointers[address] ?? [])
-            zones.keepPointer(of: address, for: kept)
+            updateEndedClaim(on: address)
+            let reservedMACs = macAddresses(reservedFor: address)
+            let isReservationChanged = reservedMACs != (zones.keptPointers[address] ?? [])
+            zones.keepPointer(of: address, for: reservedMACs)
             let users = guestAddresses[address]
-            let mayPass = users.count > 1 || isKeptAnew || guestAddresses.left.contains(address)
-            if mayPass, users.count <= Self.rivalLimit { markPendingForIPAM(users) }
+            let mayChangeHolder =
+                users.count > 1 || isReservationChanged || guestAddresses.released.contains(address)
+            if mayChangeHolder, users.count <= Self.sharingGuestLimit { markPendingForIPAM(users) }
         }
     }
 
-    private mutating func forgetTouchedAddresses() {
-        guestAddresses.touched = []
-        guestAddresses.left = []
-        claimTable.touched = []
-        endedClaims.touched = []
+    private mutating func clearChangedAddresses() {
+        guestAddresses.changed = []
+        guestAddresses.released = []
+        claimTable.changed = []
+        endedClaims.changed = []
     }
 
     /// Rebuilds the derived address indexes after a snapshot was read, and clears change tracking.
-    mutating func restoreAddressTable() {
-        forgetTouchedAddresses()
+    mutating func rebuildAddressIndexes() {
+        clearChangedAddresses()
         indexHostAddresses()
-        keepAllPointers()
+        reserveClaimedPTRRecords()
     }
 
     /// Reserves the PTR record of every claimed address for the MAC addresses it is claimed for.
-    mutating func keepAllPointers() {
+    mutating func reserveClaimedPTRRecords() {
         guard rules.replay.sharesAddressTable else { return }
         for claim in claimTable.claims.values {
             let address = claim.scopedAddress
-            zones.keepPointer(of: address, for: macAddresses(keeping: address))
+            zones.keepPointer(of: address, for: macAddresses(reservedFor: address))
         }
     }
 
@@ -110,10 +113,10 @@ extension ReplicatedState {
                 hostAddresses[address] = min(name, hostAddresses[address] ?? name)
             }
         }
-        let further = links.values.flatMap { host in
+        let secondary = links.values.flatMap { host in
             host.furtherAddresses.map { (ScopedAddress($0), host.node) }
         }
         furtherHostAddresses = Dictionary(
-            further.filter { hostAddresses[$0.0] == nil }, uniquingKeysWith: min)
+            secondary.filter { hostAddresses[$0.0] == nil }, uniquingKeysWith: min)
     }
 }

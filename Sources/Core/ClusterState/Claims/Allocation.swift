@@ -17,9 +17,9 @@ package struct Allocation: Hashable, Sendable {
     /// When the server was asked, in seconds since 1970, by the clock of the node that asked.
     package let sinceSeconds: UInt64
     /// The object that the server created; `nil` while it is not known whether there is one.
-    package internal(set) var made: AllocatedAddress?
+    package internal(set) var created: AllocatedAddress?
     /// Whether the address is being removed at the server, and can no longer be claimed.
-    package internal(set) var isEnding = false
+    package internal(set) var isBeingRemoved = false
 
     /// The longest accepted identifier of the server's object, in bytes.
     static let objectLimitOctets = 64
@@ -51,11 +51,11 @@ package enum AllocationStep: Hashable, Sendable {
 
 extension ReplicatedState {
     /// How long an allocation waits for the IPAM server's answer before it counts as abandoned.
-    private static let openSeconds: UInt64 = 600
+    private static let timeoutSeconds: UInt64 = 600
 
     /// The allocations for a key whose outcome is not known yet, sorted by number.
-    package func openAllocations(of key: ClaimKey, in pool: ClaimPool) -> [Allocation] {
-        allocationTable.open.sorted().compactMap { allocationTable[$0] }
+    package func pendingAllocations(of key: ClaimKey, in pool: ClaimPool) -> [Allocation] {
+        allocationTable.pending.sorted().compactMap { allocationTable[$0] }
             .filter { $0.key == key && $0.pool == pool }
     }
 
@@ -69,21 +69,22 @@ extension ReplicatedState {
 
     /// Describes the address objects that IPAM servers were asked to create for allocations, in
     /// their order. An address may have passed to another claim since.
-    package func claimed(by allocations: [Allocation]) -> [ClaimedAddress] {
-        let names = PointerHistory(self)?.names(of: Set(allocations.compactMap(\.made?.address)))
+    package func claimedAddresses(for allocations: [Allocation]) -> [ClaimedAddress] {
+        let names = ReverseNameHistory(self)?.names(
+            of: Set(allocations.compactMap(\.created?.address)))
         return allocations.map { allocation in
-            var claim = claimed(by: allocation)
+            var claim = claimedAddresses(for: allocation)
             claim.names = claim.address.flatMap { names?[$0] } ?? PointerNames()
             return claim
         }
     }
 
-    private func claimed(by allocation: Allocation) -> ClaimedAddress {
+    private func claimedAddresses(for allocation: Allocation) -> ClaimedAddress {
         let last = allocation.scopedAddress.flatMap { claim(on: $0) ?? endedClaims.claim(on: $0) }
         // A claim with an id can lose its guest.
         let isID = if case .id = allocation.key { true } else { false }
         return ClaimedAddress(
-            allocation.number, in: allocation.pool, at: allocation.made?.address,
+            allocation.number, in: allocation.pool, at: allocation.created?.address,
             for: ["\(allocation.key)"] + (last.map { [$0.holder] } ?? []),
             mayNameGuest: isID || last?.key != allocation.key || last?.guest != nil)
     }
@@ -94,33 +95,33 @@ extension ReplicatedState {
     }
 
     /// The numbers of an address's allocations whose removal the leader has begun.
-    package func endingAllocations(of address: ScopedAddress) -> Set<UInt64> {
-        allocationTable.numbers(of: address).filter { allocationTable[$0]?.isEnding ?? false }
+    package func allocationsBeingRemoved(of address: ScopedAddress) -> Set<UInt64> {
+        allocationTable.numbers(of: address).filter { allocationTable[$0]?.isBeingRemoved ?? false }
     }
 
     /// The IPAM servers' allocations of an address, except those that are being removed.
     package func allocations(of address: ScopedAddress) -> [Allocation] {
         allocationTable.numbers(of: address).compactMap { allocationTable[$0] }
-            .filter { !$0.isEnding }
+            .filter { !$0.isBeingRemoved }
     }
 
     /// The allocations to be removed at their servers, since nobody claims the address: sorted by
     /// number, at most `limit`.
     ///
     /// - Parameter seconds: the time now.
-    package func idleAllocations(atSeconds seconds: UInt64, limit: Int) -> [Allocation] {
-        let idle = allocationTable.allocations.values.filter { allocation in
+    package func unclaimedAllocations(atSeconds seconds: UInt64, limit: Int) -> [Allocation] {
+        let unclaimed = allocationTable.allocations.values.filter { allocation in
             let age = max(seconds, allocation.sinceSeconds) - min(seconds, allocation.sinceSeconds)
-            return allocation.isEnding
+            return allocation.isBeingRemoved
                 || !isClaimed(allocation)
-                    && (allocation.made != nil || age > Self.openSeconds)
+                    && (allocation.created != nil || age > Self.timeoutSeconds)
         }
-        return Array(idle.sorted { $0.number < $1.number }.prefix(limit))
+        return Array(unclaimed.sorted { $0.number < $1.number }.prefix(limit))
     }
 
     /// Whether the request would get the address that its guest already has, regardless of what
     /// IPAM servers say about that address.
-    package func isGuests(_ request: ClaimRequest) -> Bool {
+    package func asksForGuestsOwnAddress(_ request: ClaimRequest) -> Bool {
         let isForGuest = { (address: IPAddress) in
             addressTable.isForGuest(
                 at: ScopedAddress(address, in: request.pool.routingDomain), request)
@@ -128,8 +129,9 @@ extension ReplicatedState {
         switch request.strategy {
         case .sequential, .random:
             let ended = endedClaim(of: request.key, in: request.pool)
-            return own(for: request) != nil
-                || former(for: request) != nil && ended.map { isForGuest($0.address) } ?? false
+            return guestsCurrentAddress(for: request) != nil
+                || previousAddress(for: request) != nil
+                    && ended.map { isForGuest($0.address) } ?? false
         case .exactly(let address): return isForGuest(address)
         case .onlyHeld, .interfaceIdentifier, .outside: return false
         }
@@ -147,11 +149,11 @@ extension ReplicatedState {
         switch step {
         case .begin(let allocation): return begin(allocation)
         case .keep(let number, let made, let request):
-            guard var allocation = allocationTable[number], !allocation.isEnding,
+            guard var allocation = allocationTable[number], !allocation.isBeingRemoved,
                 allocation.key == request.key, allocation.pool == request.pool,
                 made.object.utf8.count <= Allocation.objectLimitOctets
             else { return .refused(.allocationLost) }
-            allocation.made = made
+            allocation.created = made
             allocationTable.put(allocation)
             return apply(request)
         case .end(let numbers):
@@ -159,13 +161,15 @@ extension ReplicatedState {
                 guard var allocation = allocationTable[number], !isClaimed(allocation) else {
                     continue
                 }
-                allocation.isEnding = true
+                allocation.isBeingRemoved = true
                 allocationTable.put(allocation)
             }
         case .forget(let numbers):
             for number in numbers {
                 guard let allocation = allocationTable[number] else { continue }
-                if allocation.isEnding || allocation.made == nil { allocationTable.remove(number) }
+                if allocation.isBeingRemoved || allocation.created == nil {
+                    allocationTable.remove(number)
+                }
             }
         }
         return .done
@@ -174,7 +178,7 @@ extension ReplicatedState {
     private mutating func begin(_ allocation: Allocation) -> Outcome {
         let request = ClaimRequest(
             pool: allocation.pool, key: allocation.key, strategy: .onlyHeld)
-        if let refusal = objection(to: request) { return .refused(refusal) }
+        if let refusal = validationRefusal(of: request) { return .refused(refusal) }
         guard allocationTable.allocations.count < ClaimTable.limit else {
             return .refused(.claimsFull(limit: ClaimTable.limit))
         }
@@ -189,7 +193,7 @@ extension ReplicatedState {
 /// Allocations by number and by address, and the numbers of those whose outcome is not known.
 struct AllocationTable: Sendable {
     private(set) var allocations: [UInt64: Allocation] = [:]
-    private(set) var open: Set<UInt64> = []
+    private(set) var pending: Set<UInt64> = []
     private var numbersByAddress: [ScopedAddress: Set<UInt64>] = [:]
 
     subscript(number: UInt64) -> Allocation? { allocations[number] }
@@ -202,13 +206,13 @@ struct AllocationTable: Sendable {
         if let address = allocation.scopedAddress {
             numbersByAddress[address, default: []].insert(allocation.number)
         } else {
-            open.insert(allocation.number)
+            pending.insert(allocation.number)
         }
     }
 
     mutating func remove(_ number: UInt64) {
         guard let former = allocations.removeValue(forKey: number) else { return }
-        open.remove(number)
+        pending.remove(number)
         guard let address = former.scopedAddress else { return }
         numbersByAddress[address]?.remove(number)
         if numbersByAddress[address]?.isEmpty ?? false { numbersByAddress[address] = nil }
@@ -218,6 +222,6 @@ struct AllocationTable: Sendable {
 extension Allocation {
     /// The address that the server made, in its routing domain; `nil` as long as it is not known.
     package var scopedAddress: ScopedAddress? {
-        made.map { ScopedAddress($0.address, in: pool.routingDomain) }
+        created.map { ScopedAddress($0.address, in: pool.routingDomain) }
     }
 }

@@ -15,7 +15,7 @@ package struct ChosenAddresses: Hashable, Sendable {
     /// The first address that nobody has taken since, if the request may still have it.
     func address(for request: ClaimRequest, in state: borrowing ReplicatedState) -> IPAddress? {
         // A proposer that was behind did not know of it.
-        if let preferred = state.preferred(for: request) {
+        if let preferred = state.preferredAddress(for: request) {
             return preferred == first ? preferred : nil
         }
         let space = request.pool.space
@@ -24,15 +24,17 @@ package struct ChosenAddresses: Hashable, Sendable {
             claimed, state.endedClaims.numbers(in: space), state.entries.numbers(in: space),
         ]
         if let address = Self.first(of: free, besides: taken).map(space.address) {
-            return state.search(request, limit: 1, only: address).free.first?.first
+            return state.findAddresses(request, limit: 1, only: address).free.first?.first
         }
         guard let address = Self.first(of: lastResorts, besides: [claimed]).map(space.address)
         else { return nil }
-        return state.search(request, limit: 1, only: address).first
+        return state.findAddresses(request, limit: 1, only: address).first
     }
 
     private static func first(of runs: [AddressRange], besides taken: [NumberRuns]) -> UInt128? {
-        runs.lazy.compactMap { TakenNumbers(taken, in: $0.numbers).firstFree(in: $0.numbers) }.first
+        runs.lazy.compactMap {
+            UnavailableAddresses(taken, in: $0.numbers).firstFree(in: $0.numbers)
+        }.first
     }
 }
 
@@ -40,18 +42,21 @@ extension ClaimRequest {
     /// The request with the addresses that it would get now, if it leaves the choice to pipam.
     ///
     /// - Parameter limit: the most runs of consecutive addresses to choose.
-    package func decided(in state: borrowing ReplicatedState, limit: Int) -> ClaimRequest {
-        guard state.rules.choosesInProposer, isChosenHere, state.objection(to: self) == nil else {
+    package func withChosenAddresses(in state: borrowing ReplicatedState, limit: Int)
+        -> ClaimRequest
+    {
+        guard state.rules.choosesInProposer, isAutomatic, state.validationRefusal(of: self) == nil
+        else {
             return self
         }
-        var decided = self
-        if let held = state.claim(of: key, in: pool), accepts(held.address) {
-            decided.chosen = ChosenAddresses(free: [AddressRange(held.address)])
-        } else if let address = state.preferred(for: self) {
-            decided.chosen = ChosenAddresses(free: [AddressRange(address)])
+        var request = self
+        if let held = state.claim(of: key, in: pool), isSatisfied(by: held.address) {
+            request.chosen = ChosenAddresses(free: [AddressRange(held.address)])
+        } else if let address = state.preferredAddress(for: self) {
+            request.chosen = ChosenAddresses(free: [AddressRange(address)])
         } else {
-            decided.chosen = state.search(self, limit: limit)
+            request.chosen = state.findAddresses(self, limit: limit)
         }
-        return decided
+        return request
     }
 }

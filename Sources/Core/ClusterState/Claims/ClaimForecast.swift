@@ -16,15 +16,16 @@ package struct ClaimForecast: Sendable {
     /// `nil` if the request would be refused, or would get what its key or its guest has already.
     package init?(_ request: ClaimRequest, in state: ReplicatedState) {
         let held = state.claim(of: request.key, in: request.pool)
-        guard state.objection(to: request) == nil,
-            held.map({ $0.expiresAtSeconds != nil && !request.accepts($0.address) }) ?? true,
-            case .success(let address) = state.choice(for: request)
+        guard state.validationRefusal(of: request) == nil,
+            held.map({ $0.expiresAtSeconds != nil && !request.isSatisfied(by: $0.address) })
+                ?? true,
+            case .success(let address) = state.chooseAddress(for: request)
         else { return nil }
         let ended = state.endedClaim(of: request.key, in: request.pool)
         let until = ended?.address == address ? ended?.expiresAtSeconds : nil
         self.init(
             state.newClaim(on: address, for: request),
-            request.isChosenHere ? until.map(Reason.former) ?? .free : .named, in: state)
+            request.isAutomatic ? until.map(Reason.former) ?? .free : .named, in: state)
     }
 
     /// `nil` if a guest has the claim's address, which is then only given to that guest.

@@ -40,7 +40,7 @@ package enum ClaimKey: Hashable, Sendable {
     }
 
     /// Describes a claim's holder in a form that anybody may see: its guest, or else the key.
-    fileprivate func holder(_ guest: ClaimedGuest?, user: String?) -> String {
+    fileprivate func holderDescription(_ guest: ClaimedGuest?, user: String?) -> String {
         guard let guest else { return "\(self)" }
         return "\(guest)" + (user.map { " of \($0)" } ?? "")
     }
@@ -97,21 +97,21 @@ package struct ClaimRequest: Hashable, Sendable {
     /// Addresses that may not be given, such as the gateway's; at most `excludedLimit` ranges.
     package internal(set) var excluded: [AddressRange]
     package internal(set) var strategy: ClaimStrategy
-    /// How long the claim lasts unless it is confirmed; 1...`lifeLimitSeconds`.
+    /// How long the claim lasts unless it is confirmed; 1...`maxLifetimeSeconds`.
     package let lifeSeconds: UInt64
     /// The address is only offered: until the claim is confirmed, a reservation for another
     /// interface may take the address over.
     package let isOffer: Bool
-    /// The claim is confirmed while a guest shows the address, and ends `Claim.afterGuestSeconds`
+    /// The claim is confirmed while a guest shows the address, and ends `Claim.guestGraceSeconds`
     /// after the last one.
     package let followsGuest: Bool
     /// The guest that the claim is for; `nil` for any.
     package var guest: ClaimedGuest?
     /// The VMID of a guest whose address the claim may have: its caller may change that guest's
     /// network.
-    package var takesOver: UInt32?
+    package var takeoverVMID: UInt32?
     /// The Proxmox user who makes the request, if its key is a `ClaimKey.id`.
-    package var maker: String?
+    package var requestingUser: String?
     /// Other ranges are still to be tried, so no address is given as a last resort.
     package var hasAlternatives = false
     /// What the proposer has chosen by the strategy; `nil` if that is left to `apply`.
@@ -120,7 +120,7 @@ package struct ClaimRequest: Hashable, Sendable {
     /// The most ranges in `excluded`, and the most addresses in `ClaimStrategy.outside`.
     package static let excludedLimit = 256
     /// The longest `lifeSeconds`: 30 days.
-    package static let lifeLimitSeconds: UInt64 = 30 * 86_400
+    package static let maxLifetimeSeconds: UInt64 = 30 * 86_400
 
     package init(
         pool: ClaimPool, key: ClaimKey, range: AddressRange? = nil,
@@ -138,7 +138,7 @@ package struct ClaimRequest: Hashable, Sendable {
     }
 
     /// The user of Proxmox that the claim would count for.
-    var user: String? { key.user ?? maker }
+    var user: String? { key.user ?? requestingUser }
 
     /// The name of the guest that the request is for, or a key that may be that name.
     package var guestName: String? {
@@ -149,13 +149,13 @@ package struct ClaimRequest: Hashable, Sendable {
     }
 
     /// Whom the address is requested for, in a form that anybody may see.
-    package var holder: String { key.holder(guest, user: user) }
+    package var holder: String { key.holderDescription(guest, user: user) }
 }
 
 /// Confirms or releases a claim.
-package struct ClaimSettlement: Hashable, Sendable {
+package struct ClaimAction: Hashable, Sendable {
     /// What happens to the claim.
-    package enum Action: Hashable, Sendable {
+    package enum Kind: Hashable, Sendable {
         /// The address is in use: the claim no longer expires.
         case confirm
         /// The claim ends.
@@ -169,10 +169,10 @@ package struct ClaimSettlement: Hashable, Sendable {
     /// The `grantedAtIndex` of the claim that is meant: a later claim of the same key is left
     /// alone. `nil` for whichever claim the key has.
     package let grantedAtIndex: UInt64?
-    package let action: Action
+    package let action: Kind
 
     package init(
-        _ action: Action, pool: ClaimPool, key: ClaimKey, grantedAtIndex: UInt64? = nil
+        _ action: Kind, pool: ClaimPool, key: ClaimKey, grantedAtIndex: UInt64? = nil
     ) {
         self.action = action
         self.pool = pool
@@ -200,13 +200,13 @@ package struct Claim: Hashable, Sendable {
     /// The guest that the claim is for; `nil` for any.
     package internal(set) var guest: ClaimedGuest?
     /// The Proxmox user who requested the claim with an id.
-    package internal(set) var maker: String?
+    package internal(set) var requestingUser: String?
     /// The claim has ended, and its holder has given it up. The holder of one that only expired may
     /// still count on the address.
     package internal(set) var isReleased = false
 
     /// How long a claim outlasts the guest that it follows, so that a replacement gets the address.
-    package static let afterGuestSeconds: UInt64 = 600
+    package static let guestGraceSeconds: UInt64 = 600
     /// The most claims of one user of Proxmox.
     package static let userLimit = 1_000
 
@@ -216,10 +216,10 @@ package struct Claim: Hashable, Sendable {
     }
 
     /// The Proxmox user whose limit the claim counts against; `nil` if it was made on a host.
-    package var user: String? { key.user ?? maker }
+    package var user: String? { key.user ?? requestingUser }
 
     /// Whom the claim is for, in a form that anybody may see.
-    package var holder: String { key.holder(guest, user: user) }
+    package var holder: String { key.holderDescription(guest, user: user) }
 
     var slot: ClaimTable.Slot { ClaimTable.Slot(pool: pool, key: key) }
 }

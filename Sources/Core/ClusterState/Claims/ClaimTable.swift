@@ -24,7 +24,7 @@ struct ClaimTable: Sendable {
     /// The number of claims of each Proxmox user.
     private(set) var userCounts: [String: Int] = [:]
     /// The addresses whose claims changed since the address table was last settled.
-    var touched: Set<ScopedAddress> = []
+    var changed: Set<ScopedAddress> = []
     /// Claims that wait to be confirmed, in the order in which they expire.
     private var expiries = ExpiryQueue()
     /// The sum of all claims' hashes.
@@ -52,7 +52,7 @@ extension ClaimTable {
         digest.add(claim.digest)
         slotsByAddress[claim.scopedAddress] = slot
         numbers[claim.pool.space, default: NumberRuns()].insert(claim.address.number)
-        count(claim, by: 1)
+        adjustCounts(claim, by: 1)
         if let expiry = claim.expiresAtSeconds { expiries.insert(slot, at: expiry) }
     }
 
@@ -62,13 +62,13 @@ extension ClaimTable {
         slotsByAddress[claim.scopedAddress] = nil
         if let expiry = claim.expiresAtSeconds { expiries.remove(slot, at: expiry) }
         numbers[claim.pool.space]?.remove(claim.address.number)
-        count(claim, by: -1)
+        adjustCounts(claim, by: -1)
     }
 
     /// Removes the claims that were not confirmed in time, and returns them.
     mutating func expire(atSeconds seconds: UInt64) -> [Claim] {
         var expired: [Claim] = []
-        while let slot = expiries.first(until: seconds) {
+        while let slot = expiries.firstExpired(atSeconds: seconds) {
             if let claim = claims[slot] { expired.append(claim) }
             remove(slot)
         }
@@ -76,8 +76,8 @@ extension ClaimTable {
     }
 
     /// Adjusts the claim counts per pool and per user, and marks the address as changed.
-    private mutating func count(_ claim: Claim, by change: Int) {
-        touched.insert(claim.scopedAddress)
+    private mutating func adjustCounts(_ claim: Claim, by change: Int) {
+        changed.insert(claim.scopedAddress)
         poolCounts.add(change, to: claim.pool)
         if let user = claim.user { userCounts.add(change, to: user) }
     }
@@ -100,7 +100,7 @@ struct ExpiryQueue: Sendable {
     var nextSeconds: UInt64? { times.last }
 
     mutating func insert(_ slot: ClaimTable.Slot, at seconds: UInt64) {
-        if slots[seconds] == nil { times.insert(seconds, at: place(of: seconds)) }
+        if slots[seconds] == nil { times.insert(seconds, at: insertionIndex(of: seconds)) }
         slots[seconds, default: []].insert(slot)
     }
 
@@ -108,19 +108,19 @@ struct ExpiryQueue: Sendable {
         slots[seconds]?.remove(slot)
         guard slots[seconds]?.isEmpty ?? false else { return }
         slots[seconds] = nil
-        let place = place(of: seconds)
-        if place < times.count, times[place] == seconds { times.remove(at: place) }
+        let index = insertionIndex(of: seconds)
+        if index < times.count, times[index] == seconds { times.remove(at: index) }
     }
 
     /// A slot that has expired; `nil` if there is none. Slots of one second come in any order,
     /// since all of them expire.
-    func first(until seconds: UInt64) -> ClaimTable.Slot? {
+    func firstExpired(atSeconds seconds: UInt64) -> ClaimTable.Slot? {
         guard let next = times.last, next <= seconds else { return nil }
         return slots[next]?.first
     }
 
     /// The index at which a time is in `times`, or has to be inserted.
-    private func place(of seconds: UInt64) -> Int {
+    private func insertionIndex(of seconds: UInt64) -> Int {
         times.partitionPoint { $0 > seconds }
     }
 }

@@ -18,7 +18,7 @@ package struct ClaimedGuest: Hashable, Sendable {
     /// Whether `guest` is the one that the claim is for.
     package func matches(_ guest: Guest) -> Bool {
         guest.id.vmid == matchedVMID
-            || vmid.map { $0 == guest.id.vmid } ?? name.map(guest.isCalled) ?? false
+            || vmid.map { $0 == guest.id.vmid } ?? name.map(guest.isNamed) ?? false
     }
 }
 
@@ -32,7 +32,7 @@ extension ClaimKey {
     /// guest's name.
     fileprivate func isFor(_ guest: Guest, mac: MACAddress?, naming named: ClaimedGuest?) -> Bool {
         if mac != nil, self.mac == mac { return true }
-        return named?.matches(guest) ?? (self.mac == nil && guest.isCalled(text))
+        return named?.matches(guest) ?? (self.mac == nil && guest.isNamed(text))
     }
 }
 
@@ -52,7 +52,7 @@ extension ClaimRequest {
 
 extension Guest {
     /// Whether this is the guest's name in Proxmox, ignoring case; either may lack the domain.
-    package func isCalled(_ text: String) -> Bool {
+    package func isNamed(_ text: String) -> Bool {
         guard let name = name?.lowercased() else { return false }
         let text = text.lowercased()
         return name == text || name.prefix { $0 != "." } == text

@@ -36,16 +36,16 @@ extension ReplicatedState {
     /// Gives a key an address, or refuses. A key that holds an address keeps it; it gets another
     /// one only if the first was never confirmed and does not fit the request.
     mutating func apply(_ request: ClaimRequest) -> Outcome {
-        if let refusal = objection(to: request) { return .refused(refusal) }
+        if let refusal = validationRefusal(of: request) { return .refused(refusal) }
         let held = claim(of: request.key, in: request.pool)
-        if let refusal = held == nil ? objection(toAnother: request) : nil {
+        if let refusal = held == nil ? quotaRefusal(for: request) : nil {
             return .refused(refusal)
         }
-        if let held, request.accepts(held.address) { return renew(held, by: request) }
+        if let held, request.isSatisfied(by: held.address) { return renew(held, by: request) }
         if let held, held.expiresAtSeconds == nil {
             return .refused(.held(.ownClaim(held)))
         }
-        switch choice(for: request) {
+        switch chooseAddress(for: request) {
         case .failure(let refusal): return .refused(refusal)
         case .success(let address):
             if let held { claimTable.remove(held.slot) }
@@ -54,7 +54,7 @@ extension ReplicatedState {
     }
 
     /// A refusal if the cluster or the user has reached its limit of claims; otherwise `nil`.
-    private func objection(toAnother request: ClaimRequest) -> Refusal? {
+    private func quotaRefusal(for request: ClaimRequest) -> Refusal? {
         guard claimTable.claims.count < ClaimTable.limit else {
             return .claimsFull(limit: ClaimTable.limit)
         }
@@ -80,31 +80,31 @@ extension ReplicatedState {
             grantedAtSeconds: clockSeconds,
             expiresAtSeconds: clockSeconds.adding(request.lifeSeconds),
             isOffer: request.isOffer, followsGuest: request.followsGuest,
-            guest: request.guest, maker: request.maker)
+            guest: request.guest, requestingUser: request.requestingUser)
         if let ended = endedClaim(of: request.key, in: request.pool), ended.address == address {
             claim.guest = guest(of: request, after: ended)
         }
-        return following(claim)
+        return updatedForGuests(claim)
     }
 
     /// Keeps a claim for longer if it was not confirmed. Refuses if another guest than its own is
     /// at the address.
     private mutating func renew(_ held: Claim, by request: ClaimRequest) -> Outcome {
-        var kept = held
-        kept.pool = request.pool
-        kept.guest = guest(of: request, after: held)
-        if let foreignHolder = addressTable.foreignHolder(at: kept) {
-            return .refused(.inUse(vmid: foreignHolder.vmid))
+        var renewed = held
+        renewed.pool = request.pool
+        renewed.guest = guest(of: request, after: held)
+        if let otherGuest = addressTable.unintendedGuest(at: renewed) {
+            return .refused(.inUse(vmid: otherGuest.vmid))
         }
-        kept.isOffer = held.isOffer && request.isOffer
+        renewed.isOffer = held.isOffer && request.isOffer
         if let expiry = held.expiresAtSeconds {
-            kept.expiresAtSeconds = max(expiry, clockSeconds.adding(request.lifeSeconds))
-            kept.followsGuest = held.followsGuest || request.followsGuest
+            renewed.expiresAtSeconds = max(expiry, clockSeconds.adding(request.lifeSeconds))
+            renewed.followsGuest = held.followsGuest || request.followsGuest
         }
-        kept = following(kept)
+        renewed = updatedForGuests(renewed)
         claimTable.remove(held.slot)
-        claimTable.put(kept)
-        return .claimed(kept)
+        claimTable.put(renewed)
+        return .claimed(renewed)
     }
 
     /// The guest that a renewed claim is for. A VMID matched under an earlier name is kept.
@@ -121,18 +121,19 @@ extension ReplicatedState {
 
     /// Returns the claim updated for the guests at its address. A claim that follows a guest has no
     /// expiry while that guest has the address, and gets one when the guest no longer does.
-    func following(_ claim: Claim) -> Claim {
+    func updatedForGuests(_ claim: Claim) -> Claim {
         var claim = claim
-        claim.guest = refound(claim.guest, at: claim.scopedAddress)
+        claim.guest = rematched(claim.guest, at: claim.scopedAddress)
         guard claim.followsGuest else { return claim }
-        let isShown = !guests(at: claim.scopedAddress, for: claim.guest).isEmpty
+        let isUsedByGuest = !guests(at: claim.scopedAddress, for: claim.guest).isEmpty
         claim.expiresAtSeconds =
-            isShown ? nil : claim.expiresAtSeconds ?? clockSeconds.adding(Claim.afterGuestSeconds)
+            isUsedByGuest
+            ? nil : claim.expiresAtSeconds ?? clockSeconds.adding(Claim.guestGraceSeconds)
         return claim
     }
 
     /// Returns a claim's guest with `matchedVMID` looked up again, unless that guest still exists.
-    func refound(_ wanted: ClaimedGuest?, at address: ScopedAddress) -> ClaimedGuest? {
+    func rematched(_ wanted: ClaimedGuest?, at address: ScopedAddress) -> ClaimedGuest? {
         guard var wanted else { return nil }
         let known = wanted.matchedVMID.flatMap { guest(numbered: $0) }
         if known.map({ $0.goneAtSeconds == nil || $0.isMissing }) ?? false { return wanted }
@@ -145,24 +146,24 @@ extension ReplicatedState {
     private func guests(at address: ScopedAddress, for wanted: ClaimedGuest?) -> [Guest] {
         let holders = addressTable.guests(at: address)
         guard let wanted else { return holders }
-        return (holders + addressTable.guests(inFrontOf: address)).filter(wanted.matches)
+        return (holders + addressTable.guests(forwardingFor: address)).filter(wanted.matches)
     }
 
     /// Confirms or releases what a key holds.
-    mutating func apply(_ settlement: ClaimSettlement) -> Outcome {
-        guard var claim = claim(of: settlement.key, in: settlement.pool) else {
-            return releaseExpired(by: settlement) ? .done : .refused(.noClaim(.key(settlement.key)))
+    mutating func apply(_ action: ClaimAction) -> Outcome {
+        guard var claim = claim(of: action.key, in: action.pool) else {
+            return releaseExpired(by: action) ? .done : .refused(.noClaim(.key(action.key)))
         }
-        if let index = settlement.grantedAtIndex, index != claim.grantedAtIndex {
+        if let index = action.grantedAtIndex, index != claim.grantedAtIndex {
             return .refused(.otherGrant(index: claim.grantedAtIndex))
         }
-        switch settlement.action {
+        switch action.action {
         case .release, .withdraw:
             claimTable.remove(claim.slot)
             endReservations(of: claim)
             var ended = claim
             ended.isReleased = rules.replay.remembersReleases
-            if settlement.action == .release { remember(ended: [ended]) }
+            if action.action == .release { recordEnded(claims: [ended]) }
         case .confirm:
             claim.expiresAtSeconds = nil
             claim.followsGuest = false
@@ -174,7 +175,7 @@ extension ReplicatedState {
 
 extension ClaimRequest {
     /// Whether the address that the key already holds satisfies the request.
-    func accepts(_ address: IPAddress) -> Bool {
+    func isSatisfied(by address: IPAddress) -> Bool {
         if let range, !range.contains(address) { return false }
         guard case .exactly(let wanted) = strategy else { return true }
         return wanted == address

@@ -25,10 +25,10 @@ extension ReplicatedState {
 
     /// Records ended claims, so that their keys can get the same addresses back. Skips offers,
     /// since nobody has used their addresses.
-    mutating func remember(ended claims: [Claim]) {
+    mutating func recordEnded(claims: [Claim]) {
         guard rules.replay.tiesClaimsToGuests else { return }
         for var claim in claims where !claim.isOffer {
-            forgetEndedClaim(on: claim.scopedAddress)
+            removeEndedClaim(on: claim.scopedAddress)
             claim.expiresAtSeconds = min(claim.expiresAtSeconds ?? .max, clockSeconds)
             endedClaims.put(claim)
         }
@@ -39,10 +39,10 @@ extension ReplicatedState {
     }
 
     /// Notes that the holder of an expired claim has released it. `false` if there is none.
-    mutating func releaseExpired(by settlement: ClaimSettlement) -> Bool {
-        guard rules.replay.remembersReleases, settlement.action == .release,
-            var ended = endedClaim(of: settlement.key, in: settlement.pool), !ended.isReleased,
-            (settlement.grantedAtIndex ?? ended.grantedAtIndex) == ended.grantedAtIndex
+    mutating func releaseExpired(by action: ClaimAction) -> Bool {
+        guard rules.replay.remembersReleases, action.action == .release,
+            var ended = endedClaim(of: action.key, in: action.pool), !ended.isReleased,
+            (action.grantedAtIndex ?? ended.grantedAtIndex) == ended.grantedAtIndex
         else { return false }
         ended.isReleased = true
         endedClaims.put(ended)
@@ -54,25 +54,25 @@ extension ReplicatedState {
     mutating func endIfTakenFromMissingGuest(_ claim: Claim) {
         let missing = guestAddresses.missing[claim.scopedAddress]
         guard claim.followsGuest, !missing.isEmpty,
-            let foreignHolder = addressTable.foreignHolder(at: claim),
-            guests[foreignHolder]?.guest.runState == .running
+            let otherGuest = addressTable.unintendedGuest(at: claim),
+            guests[otherGuest]?.guest.runState == .running
         else { return }
         claimTable.remove(claim.slot)
-        remember(ended: [claim])
+        recordEnded(claims: [claim])
     }
 
-    private mutating func forgetEndedClaim(on address: ScopedAddress) {
+    private mutating func removeEndedClaim(on address: ScopedAddress) {
         if let ended = endedClaims.claim(on: address) { endedClaims.remove(ended.slot) }
     }
 
     /// Drops the ended claim on an address that is claimed again. If a guest at the address has
     /// changed instead, moves the claim's end time to now, so that the address is reused later.
-    mutating func settleEndedClaim(on address: ScopedAddress) {
+    mutating func updateEndedClaim(on address: ScopedAddress) {
         guard var ended = endedClaims.claim(on: address) else { return }
         guard claimTable.claim(on: address) == nil else { return endedClaims.remove(ended.slot) }
-        guard guestAddresses.touched.contains(address) else { return }
+        guard guestAddresses.changed.contains(address) else { return }
         ended.expiresAtSeconds = clockSeconds
-        ended.guest = refound(ended.guest, at: address)
+        ended.guest = rematched(ended.guest, at: address)
         endedClaims.put(ended)
     }
 }

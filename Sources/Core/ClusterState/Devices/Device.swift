@@ -10,14 +10,14 @@ package struct Device: Hashable, Sendable {
         package internal(set) var seconds: UInt64
         /// Whether the conflict has ended because one of the two did not answer a probe. In a
         /// report, such a conflict does not count as a sighting of the device.
-        var isOver = false
+        var isResolved = false
         /// Whether ARP probes confirmed the conflict. It then lasts until later probes end it.
         package internal(set) var isConfirmed = false
 
         /// Two uses of an address conflict if they are no further apart than this.
         package static let windowSeconds: UInt64 = 600
         /// How long a confirmed conflict lasts if the hosts that should ask again fail to.
-        static let confirmedSeconds: UInt64 = 86_400
+        static let confirmedLifetimeSeconds: UInt64 = 86_400
 
         package init(holderMAC: MACAddress, seconds: UInt64) {
             self.holderMAC = holderMAC
@@ -67,15 +67,15 @@ package struct Device: Hashable, Sendable {
     /// The device's first sighting on the last day that it was seen; 0 in a report.
     package internal(set) var lastSeconds: UInt64 = 0
     /// Whether the device first appeared among many, as in a flood, and has not answered since.
-    var isBulk = false
+    var arrivedInBulk = false
 
     /// A device is forgotten after so many whole days on which it was not seen.
-    package static let keptDays: UInt64 = 30
+    package static let retentionDays: UInt64 = 30
     /// The days that an unseen device is kept in a DHCP pool, where phones change MAC addresses.
-    package static let keptDaysInPool: UInt64 = 1
+    package static let retentionDaysInDHCPRange: UInt64 = 1
     /// A frame that is reported up to this long after an event may have been sent before it.
-    package static let hearingDelaySeconds: UInt64 = 3
-    private static let longestMovePauseSeconds: UInt64 = 600
+    package static let reportDelaySeconds: UInt64 = 3
+    private static let maxMoveIntervalSeconds: UInt64 = 600
 
     package init(_ address: IPAddress, mac: MACAddress, isReply: Bool) {
         self.address = address
@@ -91,7 +91,7 @@ package struct Device: Hashable, Sendable {
     /// Whether a move to another guest is recorded now. The pause between two moves grows, since
     /// several guests may use an address all the time.
     func mayMove(atSeconds now: UInt64) -> Bool {
-        now > lastSeconds.adding(min(Self.longestMovePauseSeconds, lastSeconds &- firstSeconds))
+        now > lastSeconds.adding(min(Self.maxMoveIntervalSeconds, lastSeconds &- firstSeconds))
     }
 
     /// Days since 1970, in UTC.

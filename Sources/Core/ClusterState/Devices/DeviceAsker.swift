@@ -23,7 +23,7 @@ package struct DeviceAsker: Hashable, Sendable {
         -> [String: DeviceAsker]
     {
         var hosts = state.links
-        switch state.soleUser(of: address) {
+        switch state.exclusiveHolder(of: address) {
         case .host: return [:]
         case .guest(_, let node, _, _): if let own = hosts[node] { hosts = [node: own] }
         case .claim, nil: break

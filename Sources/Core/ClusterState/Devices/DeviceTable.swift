@@ -28,7 +28,7 @@ package struct DeviceTable: Sendable {
     package typealias Listing = (pool: ClaimPool, device: Device)
 
     /// Locates a device by network, since nested networks both list the same device.
-    private struct Place: Comparable, Sendable {
+    private struct IndexEntry: Comparable, Sendable {
         let pool: ClaimPool
         let mac: MACAddress
 
@@ -49,7 +49,7 @@ package struct DeviceTable: Sendable {
 
     /// What the last report or `advance` changed, sorted.
     package private(set) var changes: [Change] = []
-    private var index = AddressIndex<Place>()
+    private var index = AddressIndex<IndexEntry>()
     private var addressesByMAC: [MACAddress: [ScopedAddress]] = [:]
     /// For each VMID, the networks with a sighting from one of its ports.
     private var poolsByVMID: [UInt32: Set<ClaimPool>] = [:]
@@ -122,12 +122,12 @@ package struct DeviceTable: Sendable {
     func numbers(in space: AddressSpace) -> NumberRuns { index.numbers(in: space) }
 
     /// Whether the MAC address was also seen at another IP address, which may indicate proxy ARP.
-    func isElsewhere(_ mac: MACAddress, than address: ScopedAddress) -> Bool {
+    func hasOtherAddress(_ mac: MACAddress, than address: ScopedAddress) -> Bool {
         addressesByMAC[mac]?.contains { $0 != address } ?? false
     }
 
     /// Whether a network in which a device was seen at one address also has the other.
-    func isOneNetwork(_ seen: ScopedAddress, _ other: ScopedAddress) -> Bool {
+    func shareNetwork(_ seen: ScopedAddress, _ other: ScopedAddress) -> Bool {
         index[seen].contains { $0.pool.subnet.contains(other.address) }
     }
 
@@ -149,24 +149,26 @@ package struct DeviceTable: Sendable {
     package func isChange(_ seen: Device, in pool: ClaimPool, atSeconds now: UInt64) -> Bool? {
         networks[pool]?.devices[seen.key].map {
             NetworkDevices.updated($0, by: seen, false, atSeconds: now) != $0
-                || isReturn(of: $0, in: pool, atSeconds: now)
+                || hasMovedBack(of: $0, in: pool, atSeconds: now)
         }
     }
 
     /// Whether a new sighting shows that an address is back at a guest from another one.
-    private func isReturn(of known: Device, in pool: ClaimPool, atSeconds now: UInt64) -> Bool {
+    private func hasMovedBack(of known: Device, in pool: ClaimPool, atSeconds now: UInt64) -> Bool {
         senders == .guests && known.mayMove(atSeconds: now)
             && at(ScopedAddress(known.address, in: pool.routingDomain)).first?.mac != known.mac
     }
 
     func isChange(_ report: DeviceReport, _ rules: DerivationRules, atSeconds now: UInt64) -> Bool {
-        recording(report, rules, atSeconds: now) != (networks[report.pool] ?? NetworkDevices())
+        network(after: report, rules, atSeconds: now) != (networks[report.pool] ?? NetworkDevices())
     }
 
     // MARK: Changes
 
     /// The devices that the report's network would have after the report. Changes nothing.
-    private func recording(_ report: DeviceReport, _ rules: DerivationRules, atSeconds now: UInt64)
+    private func network(
+        after report: DeviceReport, _ rules: DerivationRules, atSeconds now: UInt64
+    )
         -> NetworkDevices
     {
         var network = networks[report.pool] ?? NetworkDevices()
@@ -174,7 +176,7 @@ package struct DeviceTable: Sendable {
             return network
         }
         for known in report.devices.compactMap({ network.devices[$0.key] })
-        where isReturn(of: known, in: report.pool, atSeconds: now) {
+        where hasMovedBack(of: known, in: report.pool, atSeconds: now) {
             network.devices[known.key]?.lastSeconds = now
         }
         network.record(report, of: senders, rules, hasRoom: count < Self.limit, atSeconds: now)
@@ -182,7 +184,7 @@ package struct DeviceTable: Sendable {
     }
 
     mutating func record(_ report: DeviceReport, _ rules: DerivationRules, atSeconds now: UInt64) {
-        changes = replace(report.pool, with: recording(report, rules, atSeconds: now))
+        changes = replace(report.pool, with: network(after: report, rules, atSeconds: now))
     }
 
     /// Forgets the devices that have not been seen for too long; sooner inside DHCP ranges.
@@ -205,19 +207,19 @@ package struct DeviceTable: Sendable {
     }
 
     /// Removes the sightings of a MAC address.
-    mutating func forget(_ mac: MACAddress) { forget(listings(of: mac)) }
+    mutating func remove(_ mac: MACAddress) { remove(listings(of: mac)) }
 
     /// Removes these sightings.
-    mutating func forget(_ listings: [Listing]) {
-        change(listings) { $0 = nil }
+    mutating func remove(_ listings: [Listing]) {
+        update(listings) { $0 = nil }
     }
 
     /// Records the port that these sightings came from.
     mutating func assign(_ listings: [Listing], to port: Device.Port) {
-        change(listings) { $0?.port = port }
+        update(listings) { $0?.port = port }
     }
 
-    private mutating func change(_ listings: [Listing], _ body: (inout Device?) -> Void) {
+    private mutating func update(_ listings: [Listing], _ body: (inout Device?) -> Void) {
         for (pool, listed) in Dictionary(grouping: listings, by: \.pool) {
             guard var network = networks[pool] else { continue }
             for listing in listed { body(&network.devices[listing.device.key]) }
@@ -227,7 +229,7 @@ package struct DeviceTable: Sendable {
 
     /// Removes the devices that were last recorded at an address before a time. Their next sighting
     /// is news then, even on the same day.
-    mutating func forget(at address: ScopedAddress, before seconds: UInt64) {
+    mutating func remove(at address: ScopedAddress, before seconds: UInt64) {
         for pool in Set(index[address].map(\.pool)) {
             guard var network = networks[pool] else { continue }
             network.devices = network.devices.filter {
@@ -242,8 +244,8 @@ package struct DeviceTable: Sendable {
     }
 
     /// Merges in a newer table when a backup is restored. The newer sightings win.
-    mutating func merge(_ later: DeviceTable) {
-        for (pool, seen) in later.networks {
+    mutating func merge(_ newer: DeviceTable) {
+        for (pool, seen) in newer.networks {
             var network = seen
             network.devices.merge(networks[pool]?.devices ?? [:]) { new, _ in new }
             replace(pool, with: network)
@@ -263,17 +265,17 @@ package struct DeviceTable: Sendable {
         for vmid in network.devices.values.compactMap(\.port?.vmid) {
             poolsByVMID[vmid, default: []].insert(pool)
         }
-        let gone = former.keys.filter { network.devices[$0] == nil }.sorted().map { ($0, false) }
-        let new = network.devices.keys.filter { former[$0] == nil }.sorted().map { ($0, true) }
-        return (gone + new).map { key, isNew in
+        let removed = former.keys.filter { network.devices[$0] == nil }.sorted().map { ($0, false) }
+        let added = network.devices.keys.filter { former[$0] == nil }.sorted().map { ($0, true) }
+        return (removed + added).map { key, isNew in
             let address = ScopedAddress(key.address, in: pool.routingDomain)
             var addresses = addressesByMAC[key.mac] ?? []
             if isNew {
-                index.insert(Place(pool: pool, mac: key.mac), at: address)
+                index.insert(IndexEntry(pool: pool, mac: key.mac), at: address)
                 addresses.append(address)
             } else {
-                index.remove(Place(pool: pool, mac: key.mac), at: address)
-                if let place = addresses.firstIndex(of: address) { addresses.remove(at: place) }
+                index.remove(IndexEntry(pool: pool, mac: key.mac), at: address)
+                if let entry = addresses.firstIndex(of: address) { addresses.remove(at: entry) }
             }
             addressesByMAC[key.mac] = addresses.isEmpty ? nil : addresses
             return Change(address: address, mac: key.mac, isNew: isNew)

@@ -19,10 +19,10 @@ struct NetworkDevices: Equatable, Sendable {
     /// How long it may take from the first frames of a flood until it is detected.
     private static let floodDetectionSeconds: UInt64 = 30
     /// How long a MAC address counts as a proxy's after it last answered for others.
-    private static let proxySeconds: UInt64 = 86_400
+    private static let proxyLifetimeSeconds: UInt64 = 86_400
     private static let proxyLimit = 16
     /// The interval at which the timestamp of an ongoing conflict is refreshed.
-    private static let conflictStepSeconds: UInt64 = 120
+    private static let conflictRefreshSeconds: UInt64 = 120
 
     var devices: [Device.Key: Device] = [:]
     /// MAC addresses that were seen at too many addresses, and when.
@@ -41,7 +41,7 @@ struct NetworkDevices: Equatable, Sendable {
 
     /// Whether a device first appeared in a flood's present window, or just before that. A host
     /// may read the first few frames of a flood apart from the rest, and report them as devices.
-    func cameWithFlood(_ device: Device, atSeconds now: UInt64) -> Bool {
+    func arrivedWithFlood(_ device: Device, atSeconds now: UInt64) -> Bool {
         isFlooded(atSeconds: now)
             && device.firstSeconds.adding(Self.floodDetectionSeconds) >= arrivalsSinceSeconds
     }
@@ -53,19 +53,19 @@ struct NetworkDevices: Equatable, Sendable {
         _ report: DeviceReport, of senders: DeviceTable.Senders, _ rules: DerivationRules,
         hasRoom: Bool, atSeconds now: UInt64
     ) {
-        if let range = report.scanned { review(range, answering: report, atSeconds: now) }
+        if let range = report.scanned { applyScan(range, answering: report, atSeconds: now) }
         var new: [Device.Key: Device] = [:]
         for seen in report.devices where report.pool.subnet.contains(seen.address) {
             if let known = devices[seen.key] {
                 devices[seen.key] = Self.updated(known, by: seen, report.wasAsked, atSeconds: now)
                 // A scan's answer keeps the recorded port, unless it surely came from elsewhere.
                 if report.scanned != nil, seen.port == nil { devices[seen.key]?.port = nil }
-            } else if seen.conflict?.isOver != true {
+            } else if seen.conflict?.isResolved != true {
                 new[seen.key] = seen
             }
         }
         let macLimit = Self.macLimit(of: senders, in: report.pool)
-        let arrived = withoutProxies(
+        let arrived = removingProxyARP(
             new.values.sorted { $0.key < $1.key }, limit: macLimit, rules, atSeconds: now)
         guard !arrived.isEmpty else { return }
         let count = senders == .guests ? floodCount(ofGuests: arrived) : arrived.count
@@ -77,11 +77,11 @@ struct NetworkDevices: Equatable, Sendable {
         for var device in arrived {
             device.firstSeconds = now
             device.lastSeconds = now
-            device.isBulk = isBulk
+            device.arrivedInBulk = isBulk
             if isBulk || isFlooded(atSeconds: now) { device.conflict = nil }
             devices[device.key] = device
         }
-        trimAddresses()
+        enforceAddressLimit()
     }
 
     private static func macLimit(of senders: DeviceTable.Senders, in pool: ClaimPool) -> Int {
@@ -109,13 +109,14 @@ struct NetworkDevices: Equatable, Sendable {
         -> Device
     {
         var device = known
-        if let end = seen.conflict, end.isOver {
-            if known.conflict?.isOver == false { device.conflict = end }
+        if let end = seen.conflict, end.isResolved {
+            if known.conflict?.isResolved == false { device.conflict = end }
             return device
         }
         if Device.day(of: now) > Device.day(of: known.lastSeconds) { device.lastSeconds = now }
         device.isReply = known.isReply && seen.isReply
-        device.isBulk = known.isBulk && !wasAsked && device.lastSeconds == known.lastSeconds
+        device.arrivedInBulk =
+            known.arrivedInBulk && !wasAsked && device.lastSeconds == known.lastSeconds
         if !wasAsked, seen.port != known.port {
             // A port that may be wrong goes at once. A frame may pass several, so one comes slowly.
             device.port = seen.port != nil && known.mayMove(atSeconds: now) ? seen.port : nil
@@ -123,7 +124,7 @@ struct NetworkDevices: Equatable, Sendable {
         }
         guard let conflict = seen.conflict else { return device }
         let due = known.conflict.map {
-            $0.seconds.adding($0.isOver ? Device.hearingDelaySeconds : conflictStepSeconds)
+            $0.seconds.adding($0.isResolved ? Device.reportDelaySeconds : conflictRefreshSeconds)
         }
         if wasAsked || conflict.seconds > (due ?? 0) { device.conflict = conflict }
         return device
@@ -132,7 +133,7 @@ struct NetworkDevices: Equatable, Sendable {
     /// Applies a scan's result: drops silent devices that arrived in bulk, and ends the conflicts
     /// of other silent ones. A scan from the start of the network also resets flood and proxy ARP
     /// detection.
-    private mutating func review(
+    private mutating func applyScan(
         _ range: AddressRange, answering report: DeviceReport, atSeconds now: UInt64
     ) {
         if range.first.number <= report.pool.subnet.hostNumbers.lowerBound {
@@ -142,10 +143,10 @@ struct NetworkDevices: Equatable, Sendable {
         }
         let answered = Set(report.devices.map(\.key))
         for (key, device) in devices where range.contains(key.address) && !answered.contains(key) {
-            if device.isBulk {
+            if device.arrivedInBulk {
                 devices[key] = nil
             } else if device.conflict != nil {
-                devices[key]?.conflict?.isOver = true
+                devices[key]?.conflict?.isResolved = true
                 devices[key]?.conflict?.seconds = now
             }
         }
@@ -154,31 +155,31 @@ struct NetworkDevices: Equatable, Sendable {
     /// Removes the devices of MAC addresses that are at too many addresses, from the table and from
     /// the new ones. Addresses from which it has sent requests stay and do not count, since a Wi-Fi
     /// repeater lends its MAC address to all its clients.
-    private mutating func withoutProxies(
+    private mutating func removingProxyARP(
         _ new: [Device], limit: Int, _ rules: DerivationRules, atSeconds now: UInt64
     ) -> [Device] {
         guard !new.isEmpty else { return [] }
-        let isDoubtful = { (device: Device) in device.isReply || !rules.replay.probesDevices }
-        let known = Dictionary(grouping: devices.values.filter(isDoubtful), by: \.mac)
-        let doubtful = Dictionary(grouping: new.filter(isDoubtful), by: \.mac)
+        let mayBeProxied = { (device: Device) in device.isReply || !rules.replay.probesDevices }
+        let known = Dictionary(grouping: devices.values.filter(mayBeProxied), by: \.mac)
+        let suspects = Dictionary(grouping: new.filter(mayBeProxied), by: \.mac)
         let firstDay = rules.replay.probesDevices ? Device.day(of: now) : 0
-        var kept = new.filter { !isDoubtful($0) }
-        for (mac, arrived) in doubtful.sorted(by: { $0.key < $1.key }) {
+        var accepted = new.filter { !mayBeProxied($0) }
+        for (mac, arrived) in suspects.sorted(by: { $0.key < $1.key }) {
             let former = known[mac] ?? []
             let recent = former.count { Device.day(of: $0.lastSeconds) >= firstDay }
             guard proxies[mac] != nil || recent + arrived.count > limit else {
-                kept += arrived
+                accepted += arrived
                 continue
             }
-            let isDue = proxies[mac].map { now >= $0.adding(Self.proxySeconds / 2) }
+            let isDue = proxies[mac].map { now >= $0.adding(Self.proxyLifetimeSeconds / 2) }
             if isDue ?? (proxies.count < Self.proxyLimit) { proxies[mac] = now }
-            let own = former.filter { !$0.isReply }
+            let oldestRequest = former.filter { !$0.isReply }
                 .min { ($0.firstSeconds, $0.key) < ($1.firstSeconds, $1.key) }
-            for device in former where device != own { devices[device.key] = nil }
+            for device in former where device != oldestRequest { devices[device.key] = nil }
             let requests = arrived.filter { !$0.isReply }
-            if own == nil, requests.count == 1 { kept += requests }
+            if oldestRequest == nil, requests.count == 1 { accepted += requests }
         }
-        return kept
+        return accepted
     }
 
     /// Counts new devices against the rate limit. Returns `false` if they would exceed it.
@@ -190,9 +191,10 @@ struct NetworkDevices: Equatable, Sendable {
             arrivalsSinceSeconds = now
         }
         let size = Self.size(of: pool)
-        let usual = size > 512 ? min(Self.arrivalLimit, size - 8) : max(64, size / 2)
-        let most = isFlooded(atSeconds: now) ? isBulk ? 0 : Self.arrivalLimitInFlood : usual
-        guard arrivals + count <= most else { return false }
+        let normalLimit = size > 512 ? min(Self.arrivalLimit, size - 8) : max(64, size / 2)
+        let allowed =
+            isFlooded(atSeconds: now) ? isBulk ? 0 : Self.arrivalLimitInFlood : normalLimit
+        guard arrivals + count <= allowed else { return false }
         arrivals += count
         return true
     }
@@ -205,7 +207,7 @@ struct NetworkDevices: Equatable, Sendable {
             arrivals = 0
             arrivalsSinceSeconds = now
             devices = devices.filter { _, device in
-                !device.isBulk || device.firstSeconds.adding(Self.floodWindowSeconds) < now
+                !device.arrivedInBulk || device.firstSeconds.adding(Self.floodWindowSeconds) < now
             }
             return
         }
@@ -213,12 +215,14 @@ struct NetworkDevices: Equatable, Sendable {
     }
 
     /// Keeps at most `addressLimit` devices per address, dropping bulk arrivals, then the oldest.
-    private mutating func trimAddresses() {
-        for rivals in Dictionary(grouping: devices.values, by: \.address).values
-        where rivals.count > Self.addressLimit {
-            let rank = { (device: Device) in (device.isBulk ? 0 : 1, device.lastSeconds, device.mac)
+    private mutating func enforceAddressLimit() {
+        for atAddress in Dictionary(grouping: devices.values, by: \.address).values
+        where atAddress.count > Self.addressLimit {
+            let rank = { (device: Device) in
+                (device.arrivedInBulk ? 0 : 1, device.lastSeconds, device.mac)
             }
-            for device in rivals.sorted(by: { rank($0) < rank($1) }).dropLast(Self.addressLimit) {
+            for device in atAddress.sorted(by: { rank($0) < rank($1) }).dropLast(Self.addressLimit)
+            {
                 devices[device.key] = nil
             }
         }
@@ -231,10 +235,10 @@ struct NetworkDevices: Equatable, Sendable {
         let today = Device.day(of: now)
         for (key, device) in devices {
             let day = Device.day(of: device.lastSeconds)
-            guard today > day + Device.keptDaysInPool, !isKept(key) else { continue }
-            if today > day + Device.keptDays || isInPool(key.address) { devices[key] = nil }
+            guard today > day + Device.retentionDaysInDHCPRange, !isKept(key) else { continue }
+            if today > day + Device.retentionDays || isInPool(key.address) { devices[key] = nil }
         }
-        proxies = proxies.filter { now < $0.value.adding(Self.proxySeconds) }
+        proxies = proxies.filter { now < $0.value.adding(Self.proxyLifetimeSeconds) }
         if !isFlooded(atSeconds: now) { floodSeconds = nil }
     }
 

@@ -7,7 +7,7 @@ package struct PossibleDuplicateIP: Sendable {
     package struct Claimant: Hashable, Sendable {
         package let mac: MACAddress
         /// The guest or claim that it belongs to; `nil` for a device or an entry.
-        package var user: SoleUser?
+        package var user: ExclusiveHolder?
         /// Its other addresses. Linux answers for all of a machine's addresses on each NIC.
         var otherAddresses: [IPAddress] = []
 
@@ -30,17 +30,18 @@ package struct PossibleDuplicateIP: Sendable {
 
     /// `nil` without two claimants, for a floating address, and for the address of a host.
     package init?(at address: ScopedAddress, in state: ReplicatedState) {
-        let holder = state.soleUser(of: address)
+        let holder = state.exclusiveHolder(of: address)
         let isRunning = { (id: GuestID) in state.guests[id]?.guest.runState == .running }
         guard state.hostAddresses[address] == nil,
             holder != nil || !state.guests(using: address).contains(where: isRunning)
         else { return nil }
         let listings = state.devices.listings(at: address).filter {
-            !state.isGuests($0.device.mac, at: address) && !state.mayBeProxy($0.device, at: address)
+            !state.isGuestMAC($0.device.mac, at: address)
+                && !state.mayBeProxy($0.device, at: address)
         }
         let users = [holder].compactMap(\.self) + Self.unnamedGuests(at: address, in: state)
         let others =
-            [state.ownEntry(at: address)?.mac].compactMap(\.self) + listings.map(\.device.mac)
+            [state.manualEntry(at: address)?.mac].compactMap(\.self) + listings.map(\.device.mac)
         let all =
             users.compactMap { user in user.mac.map { Claimant(mac: $0, user: user) } }
             + others.map { Claimant(mac: $0) }
@@ -64,7 +65,7 @@ package struct PossibleDuplicateIP: Sendable {
 
     /// The running guests that were heard or scanned at the address, on a NIC that has no other.
     private static func unnamedGuests(at address: ScopedAddress, in state: ReplicatedState)
-        -> [SoleUser]
+        -> [ExclusiveHolder]
     {
         let scanned = state.addressTable.sightings(at: address).map(\.device.mac)
         let ids =
@@ -73,7 +74,7 @@ package struct PossibleDuplicateIP: Sendable {
         let running = ids.compactMap { state.guests[$0] }
             .filter { $0.goneAtSeconds == nil && $0.guest.runState == .running }
         return running.map(\.guest).flatMap { guest in
-            guest.interfaces.compactMap { nic -> SoleUser? in
+            guest.interfaces.compactMap { nic -> ExclusiveHolder? in
                 guard let mac = nic.mac,
                     nic.addresses.allSatisfy({ $0.address.address.isIPv6 }),
                     scanned.contains(mac) || nic.heard.map(\.address).contains(address.address)
@@ -86,7 +87,7 @@ package struct PossibleDuplicateIP: Sendable {
     /// The conflicts between the claimants that were recorded, and that nobody has ended.
     package var conflicts: [Device.Conflict] {
         listings.compactMap(\.device.conflict).filter { conflict in
-            !conflict.isOver && claimants.contains { $0.mac == conflict.holderMAC }
+            !conflict.isResolved && claimants.contains { $0.mac == conflict.holderMAC }
         }
     }
 
@@ -118,9 +119,9 @@ package struct PossibleDuplicateIP: Sendable {
             if conflicting.contains(where: { $0.mac == known.mac }) {
                 device.conflict = .init(holderMAC: present[0].mac, seconds: now)
                 device.conflict?.isConfirmed = true
-            } else if let conflict = known.conflict, !conflict.isOver {
+            } else if let conflict = known.conflict, !conflict.isResolved {
                 device.conflict = .init(holderMAC: conflict.holderMAC, seconds: now)
-                device.conflict?.isOver = true
+                device.conflict?.isResolved = true
             }
             return device.conflict != nil || answers.contains(known.key) ? (pool, device) : nil
         }

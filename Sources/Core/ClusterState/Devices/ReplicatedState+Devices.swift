@@ -1,7 +1,7 @@
 package import Inventory
 
 /// An exclusive user of an address, so that any other device there is a duplicate.
-package enum SoleUser: Hashable, Sendable {
+package enum ExclusiveHolder: Hashable, Sendable {
     case host(String)
     /// A running guest on its node. `isObserved`: its guest agent or the kernel sees the address.
     case guest(GuestID, node: String, mac: MACAddress, isObserved: Bool)
@@ -22,7 +22,7 @@ package struct DeviceConflict: Hashable, Sendable {
     package let address: ScopedAddress
     package let pool: ClaimPool
     /// The address's rightful user; `nil` if the conflict is between two devices.
-    package let holder: SoleUser?
+    package let holder: ExclusiveHolder?
     package let holderMAC: MACAddress
     package let deviceMAC: MACAddress
     /// The operator's entry or the gateway that the address is meant for.
@@ -33,7 +33,7 @@ extension ReplicatedState {
     /// Whether the report would change something.
     package func isChange(_ report: DeviceReport, atSeconds now: UInt64) -> Bool {
         let now = max(now, clockSeconds)
-        let parts = SightingIntake(self).parts(of: report, atSeconds: now)
+        let parts = SightingClassifier(self).split(report: report, atSeconds: now)
         return devices.isChange(parts.devices, rules, atSeconds: now)
             || behindGuests.isChange(parts.behindGuests, rules, atSeconds: now)
             || [devices, behindGuests].contains { !$0.listings(endedBy: report).isEmpty }
@@ -51,8 +51,8 @@ extension ReplicatedState {
 
     /// Whether the MAC address is that of a guest's interface, or of an inner one of a guest that
     /// has the address.
-    package func isGuests(_ mac: MACAddress, at address: ScopedAddress) -> Bool {
-        isOnGuest(mac)
+    package func isGuestMAC(_ mac: MACAddress, at address: ScopedAddress) -> Bool {
+        isGuestNIC(mac)
             || guests(using: address).contains { id in
                 guests[id]?.guest.interfaces.contains { interface in
                     interface.addresses.contains { $0.deviceMAC == mac }
@@ -63,33 +63,33 @@ extension ReplicatedState {
 
     /// Whether the MAC address belongs to a guest's NIC. A destroyed guest does not count, since it
     /// may have moved to a host without pipam.
-    package func isOnGuest(_ mac: MACAddress) -> Bool {
+    package func isGuestNIC(_ mac: MACAddress) -> Bool {
         guestsByMAC[mac] != nil && (!rules.replay.probesDevices || destroyedSeconds(of: mac) == nil)
     }
 
     /// When the last guest with the MAC address was destroyed; `nil` if one lives or none is known.
     package func destroyedSeconds(of mac: MACAddress) -> UInt64? {
-        let ends = (guestsByMAC[mac] ?? []).map { guests[$0]?.goneAtSeconds }
-        return ends.contains(nil) ? nil : ends.compactMap(\.self).max()
+        let goneTimes = (guestsByMAC[mac] ?? []).map { guests[$0]?.goneAtSeconds }
+        return goneTimes.contains(nil) ? nil : goneTimes.compactMap(\.self).max()
     }
 
     /// Whether a device has only replied for an address and is at others too, as with proxy ARP. A
     /// router is no proxy for being the gateway of several networks.
     package func mayBeProxy(_ device: Device, at address: ScopedAddress) -> Bool {
-        device.isReply && devices.isElsewhere(device.mac, than: address)
+        device.isReply && devices.hasOtherAddress(device.mac, than: address)
             && !devices.addresses(of: device.mac).allSatisfy {
                 addressTable.uses(of: $0).contains(where: \.isGateway)
             }
     }
 
     /// The exclusive user of an address; `nil` if it has none, or is meant to be shared.
-    package func soleUser(of address: ScopedAddress) -> SoleUser? {
+    package func exclusiveHolder(of address: ScopedAddress) -> ExclusiveHolder? {
         if let name = hostAddresses[address] { return .host(name) }
         let running = guests(using: address).compactMap { guests[$0] }
             .filter { $0.guest.runState == .running }
         guard let entry = running.first else {
-            let macs = macAddresses(keeping: address)
-            return macs.count == 1 ? macs.first.map(SoleUser.claim) : nil
+            let macs = macAddresses(reservedFor: address)
+            return macs.count == 1 ? macs.first.map(ExclusiveHolder.claim) : nil
         }
         guard running.count == 1 else { return nil }
         let guest = entry.guest
@@ -99,7 +99,7 @@ extension ReplicatedState {
             guard let mac = interface.mac, !found.isEmpty else { continue }
             guard !found.contains(where: { $0.deviceMAC != nil || $0.isGivenUp }),
                 !isFloating(address.address, on: interface, of: entry),
-                !guest.mayServe(at: address.address, on: interface)
+                !guest.mayHostService(at: address.address, on: interface)
             else { return nil }
             let isObserved = guest.addressProblem == nil && found.contains(where: guest.hasInUse)
             return .guest(guest.id, node: guest.node, mac: mac, isObserved: isObserved)
@@ -127,7 +127,7 @@ extension ReplicatedState {
         let all = devices.networks.flatMap { pool, network in
             network.devices.values.compactMap { device in
                 device.conflict?.isConfirmed == false
-                    && network.cameWithFlood(device, atSeconds: now)
+                    && network.arrivedWithFlood(device, atSeconds: now)
                     ? nil : conflict(of: device, in: pool, isListening, now)
             }
         }
@@ -140,13 +140,13 @@ extension ReplicatedState {
         -> DeviceConflict?
     {
         let address = ScopedAddress(device.address, in: pool.routingDomain)
-        guard let conflict = device.conflict, !conflict.isOver,
-            now < conflict.seconds.adding(Device.Conflict.confirmedSeconds),
+        guard let conflict = device.conflict, !conflict.isResolved,
+            now < conflict.seconds.adding(Device.Conflict.confirmedLifetimeSeconds),
             !device.mac.isVirtualRouter, !conflict.holderMAC.isVirtualRouter,
-            !isGuests(device.mac, at: address), !mayBeProxy(device, at: address)
+            !isGuestMAC(device.mac, at: address), !mayBeProxy(device, at: address)
         else { return nil }
         let isRecent = now < conflict.seconds.adding(Device.Conflict.windowSeconds)
-        var holder = soleUser(of: address)
+        var holder = exclusiveHolder(of: address)
         if conflict.isConfirmed {
             guard let duplicate = PossibleDuplicateIP(at: address, in: self),
                 isRecent || isListening && !duplicate.askers.isEmpty,
@@ -168,44 +168,45 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     mutating func record(_ report: DeviceReport) {
-        let parts = SightingIntake(self).parts(of: report, atSeconds: clockSeconds)
+        let parts = SightingClassifier(self).split(report: report, atSeconds: clockSeconds)
         devices.record(parts.devices, rules, atSeconds: clockSeconds)
         behindGuests.record(parts.behindGuests, rules, atSeconds: clockSeconds)
-        touchChangedSightings()
+        markChangedSightings()
         let ended = [devices, behindGuests].map { $0.listings(endedBy: report) }
-        devices.forget(ended[0])
-        behindGuests.forget(ended[1])
-        claimTable.touched.formUnion(ended.joined().map(DeviceTable.address))
+        devices.remove(ended[0])
+        behindGuests.remove(ended[1])
+        claimTable.changed.formUnion(ended.joined().map(DeviceTable.address))
     }
 
     /// Forgets the sightings that are too old, except those that a VM's port still lists.
     mutating func expireDevices() {
-        let networks = statedNetworks.all
+        let networks = configuredNetworks.all
         let dhcpRanges = { (domain: RoutingDomain) in
             networks.filter { $0.routingDomain == domain }.flatMap(\.dhcpRanges)
         }
         let listed = rules.replay.keepsSightings ? guestAddresses.heardOrAnswered : AddressIndex()
-        devices.expire(atSeconds: advancedSeconds, pools: dhcpRanges) { _, _ in false }
-        behindGuests.expire(atSeconds: advancedSeconds, pools: dhcpRanges) {
+        devices.expire(atSeconds: leaderClockSeconds, pools: dhcpRanges) { _, _ in false }
+        behindGuests.expire(atSeconds: leaderClockSeconds, pools: dhcpRanges) {
             [guestsByMAC] address, mac in
             guestsByMAC[mac]?.isDisjoint(with: listed[address]) == false
         }
-        touchChangedSightings()
+        markChangedSightings()
     }
 
     /// Called after a guest has changed. Ends its sightings that are outdated by that.
-    mutating func reviewSightings(of guest: Guest) {
-        let further = behindGuests.listings(of: guest)
-        let others = rules.replay.keepsSightings ? devices.listings(of: guest) : []
-        guard !further.isEmpty || !others.isEmpty else { return }
-        claimTable.touched.formUnion((further + others).map(DeviceTable.address))
-        behindGuests.forget(
-            further.filter { SightingIntake(self).isOutdated($0.device, in: behindGuests) })
-        devices.forget(others.filter { SightingIntake(self).isOutdated($0.device, in: devices) })
+    mutating func removeOutdatedSightings(of guest: Guest) {
+        let fromGuest = behindGuests.listings(of: guest)
+        let fromDevices = rules.replay.keepsSightings ? devices.listings(of: guest) : []
+        guard !fromGuest.isEmpty || !fromDevices.isEmpty else { return }
+        claimTable.changed.formUnion((fromGuest + fromDevices).map(DeviceTable.address))
+        behindGuests.remove(
+            fromGuest.filter { SightingClassifier(self).isOutdated($0.device, in: behindGuests) })
+        devices.remove(
+            fromDevices.filter { SightingClassifier(self).isOutdated($0.device, in: devices) })
     }
 
     /// Ties the sightings of a guest's removed NICs to the guest, before the NICs are forgotten.
-    mutating func keepSightings(ofNICsIn former: Guest, thatLeave guest: Guest) {
+    mutating func assignSightings(ofNICsIn former: Guest, removedFrom guest: Guest) {
         for nic in former.interfaces where !guest.interfaces.contains(where: nic.isSameNIC) {
             guard let mac = nic.mac else { continue }
             behindGuests.assign(
@@ -215,25 +216,25 @@ extension ReplicatedState {
     }
 
     /// Records what a guest's report shows of addresses that are not its own.
-    package mutating func recordFurtherAddresses(of guest: Guest, after former: Guest?) {
-        let reports = SightingIntake(self).furtherAddresses(of: guest, after: former)
+    package mutating func recordAddressesBehind(guest: Guest, after former: Guest?) {
+        let reports = SightingClassifier(self).reportsBehind(guest: guest, after: former)
         for report in reports {
             behindGuests.record(report, rules, atSeconds: clockSeconds)
-            claimTable.touched.formUnion(behindGuests.changes.map(\.address))
+            claimTable.changed.formUnion(behindGuests.changes.map(\.address))
         }
     }
 
     /// Has claims follow the sightings that came or went.
-    private mutating func touchChangedSightings() {
+    private mutating func markChangedSightings() {
         let changes = behindGuests.changes + (rules.replay.keepsSightings ? devices.changes : [])
-        claimTable.touched.formUnion(changes.map(\.address))
+        claimTable.changed.formUnion(changes.map(\.address))
     }
 }
 
 extension Guest {
     /// Whether the address may be that of the service that the guest's notes name, which several
     /// guests have.
-    fileprivate func mayServe(at address: IPAddress, on interface: GuestInterface) -> Bool {
+    fileprivate func mayHostService(at address: IPAddress, on interface: GuestInterface) -> Bool {
         settings.service != nil
             && (!interface.isConfigured(address)
                 || interface.sightings(of: address.family).count <= 1)

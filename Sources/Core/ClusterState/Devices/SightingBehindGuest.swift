@@ -62,7 +62,7 @@ package struct SightingBehindGuest: Sendable {
             .filter { keys.insert($0.device.key).inserted }.sorted { $0.device.key < $1.device.key }
             .compactMap { listing in
                 guard var sighting = SightingBehindGuest(listing, behind: guest) else { return nil }
-                let start = entry.past.startedSeconds.flatMap {
+                let start = entry.history.startedSeconds.flatMap {
                     listing.device.firstSeconds <= $0.adding(bootSeconds)
                         && now < $0.adding(recheckAfterStartSeconds)
                         ? RecheckReason.guestStart(seconds: $0) : nil

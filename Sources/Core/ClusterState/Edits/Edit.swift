@@ -55,9 +55,9 @@ package struct EntryEdit: Hashable, Sendable {
         /// The entry's address before the change; `nil` for a new entry.
         package let former: ScopedAddress?
         /// The entry after the change; `nil` to remove it.
-        package let new: OwnEntry?
+        package let new: ManualEntry?
 
-        package init(from former: ScopedAddress?, to new: OwnEntry?) {
+        package init(from former: ScopedAddress?, to new: ManualEntry?) {
             self.former = former
             self.new = new
         }
@@ -71,7 +71,7 @@ package struct EntryEdit: Hashable, Sendable {
     package let claim: ClaimKey?
     /// A checksum of the entries that the changes were planned against. The edit is refused if they
     /// have changed since.
-    var expected: UInt32?
+    var expectedChecksum: UInt32?
     /// Data that are added to own record sets, for an import's names that belong to no entry. Their
     /// TTLs are ignored.
     package var records: [RecordSet] = []
@@ -87,7 +87,7 @@ package struct EntryEdit: Hashable, Sendable {
     /// The edit on condition that its entries are still as they are in `state`.
     package func expecting(_ state: ReplicatedState) -> EntryEdit {
         var edit = self
-        edit.expected = checksum(in: state)
+        edit.expectedChecksum = checksum(in: state)
         return edit
     }
 
@@ -106,7 +106,7 @@ package enum EditStep: Hashable, Sendable {
     }
 
     case record(StaticKey, from: Record?, to: Record?)
-    case entry(ScopedAddress, from: OwnEntry?, to: OwnEntry?)
+    case entry(ScopedAddress, from: ManualEntry?, to: ManualEntry?)
     case overrides(GuestID, from: GuestOverrides, to: GuestOverrides)
     /// The texts are the comments of the hiding; `nil` for a guest that is shown.
     case hiding(GuestID, from: String?, to: String?)
@@ -117,11 +117,11 @@ package enum EditStep: Hashable, Sendable {
     case zone(DomainName)
     /// What a key for dynamic updates may write. The keys have no secrets.
     case rights(from: UpdateKey, to: UpdateKey)
-    case keyed(KeyedStep)
+    case keyed(DynamicRecordStep)
 
     var reversed: EditStep {
         switch self {
-        case .record(let place, let from, let to): .record(place, from: to, to: from)
+        case .record(let key, let from, let to): .record(key, from: to, to: from)
         case .entry(let address, let from, let to): .entry(address, from: to, to: from)
         case .overrides(let id, let from, let to): .overrides(id, from: to, to: from)
         case .hiding(let id, let from, let to): .hiding(id, from: to, to: from)
@@ -180,10 +180,10 @@ package struct Revision: Hashable, Sendable {
     var hostDomain: DomainName?
     /// The same person's latest request after it that left no revision and cannot be undone, such
     /// as a claim. Revisions of their own would let a day's claims push out all edits.
-    package internal(set) var laterRequest: String?
+    package internal(set) var laterIrreversibleRequest: String?
 
     /// The change cannot be undone. It is kept so that `undo` does not reach past it.
-    package var isFinal: Bool { steps.isEmpty }
+    package var isIrreversible: Bool { steps.isEmpty }
 
     /// The most revisions that are kept for undo.
     static let countLimit = 200

@@ -5,10 +5,10 @@ import Zones
 extension EditPlan {
     init(_ edit: EntryEdit, in state: ReplicatedState) throws(Refusal) {
         self.init(state)
-        try checkExpectation(of: edit)
+        try checkUnchanged(since: edit)
         guard
             state.entries.all.count + edit.changes.count(where: { $0.former == nil })
-                <= OwnEntry.limit
+                <= ManualEntry.limit
         else {
             throw .tooMany(.entries)
         }
@@ -16,28 +16,29 @@ extension EditPlan {
         for change in edit.changes {
             let former = change.former.flatMap { state.editableEntry(at: $0, becoming: change.new) }
             if let address = change.former, former == nil { throw .noEntry(address) }
-            if let new = change.new { try check(new, after: former, edit, left: left) }
+            if let new = change.new { try validate(new, after: former, edit, left: left) }
             if let former, !left.contains(former.address) { remove(former) }
             guard let new = change.new else { continue }
-            try checkAliases(of: new, after: former, replaces: edit.replaces)
+            try validateAliases(of: new, after: former, replaces: edit.replaces)
             if state.rules.replay.keepsEntryRecords, let key = new.recordKey,
                 state.zones.statics.sets[key] == nil
             {
-                predecessors[key] = former?.recordKey
+                renamedFrom[key] = former?.recordKey
             }
             // An entry waits for its record through edits, but for one that only clears its name.
-            let waits =
+            let keepsFormerName =
                 !new.aliases.isEmpty
                 || state.rules.replay.guardsEntryMoves && former?.name == nil && new != former
-            add(new, formerName: waits ? change.former.flatMap(state.givenName) : nil)
+            add(new, formerName: keepsFormerName ? change.former.flatMap(state.storedName) : nil)
             if state.rules.replay.keepsEntryRecords, let former, new.changesOnlyDetails(of: former)
             {
-                keepPointerAbsent(of: new)
+                cancelAddedPTR(of: new)
             }
         }
-        for new in edit.records { setData((set(new.key)?.data ?? []) + new.data, at: new.key) }
-        if let refusal = state.objection(to: records, ZoneAudit.Scope(), takesNames: edit.replaces)
-        {
+        for new in edit.records {
+            setData((recordSet(new.key)?.data ?? []) + new.data, at: new.key)
+        }
+        if let refusal = state.refusal(of: records, ZoneAudit.Scope(), takesNames: edit.replaces) {
             throw refusal
         }
     }
@@ -47,14 +48,14 @@ extension EditPlan {
     private mutating func removeMovingEntries(of edit: EntryEdit) -> Set<ScopedAddress> {
         guard state.rules.replay.guardsEntryMoves, edit.changes.count > 1 else { return [] }
         let moving = edit.changes.filter { $0.former != $0.new?.address }
-            .compactMap { $0.former.flatMap(state.ownEntry) }
+            .compactMap { $0.former.flatMap(state.manualEntry) }
         for entry in moving { remove(entry) }
         return Set(moving.map(\.address))
     }
 
     /// Throws if another edit got in between since this one was planned.
-    private func checkExpectation(of edit: EntryEdit) throws(Refusal) {
-        guard let expected = edit.expected else { return }
+    private func checkUnchanged(since edit: EntryEdit) throws(Refusal) {
+        guard let expected = edit.expectedChecksum else { return }
         if expected != edit.checksum(in: state),
             let address = edit.changes.compactMap(\.former).first
         {
@@ -63,7 +64,7 @@ extension EditPlan {
         // The same request may have reached two hosts, and each has found an address.
         if edit.claim != nil, let new = edit.changes.first?.new,
             let pool = state.claim(on: new.address)?.pool,
-            let other = state.ownEntries(in: pool).filter(new.isSameDevice).map(\.address).min()
+            let other = state.manualEntries(in: pool).filter(new.isSameDevice).map(\.address).min()
         {
             throw .changedSince(.entry(other))
         }
@@ -73,26 +74,26 @@ extension EditPlan {
     /// record that holds the name.
     ///
     /// - Parameter left: the addresses whose entries move in the same edit.
-    private mutating func check(
-        _ new: OwnEntry, after former: OwnEntry?, _ edit: EntryEdit, left: Set<ScopedAddress>
+    private mutating func validate(
+        _ new: ManualEntry, after former: ManualEntry?, _ edit: EntryEdit, left: Set<ScopedAddress>
     ) throws(Refusal) {
-        let follows = left.contains(new.address) && entries[new.address] == .some(nil)
-        guard new.note.utf8.count <= OwnEntry.noteLimitOctets,
-            entries[new.address] == nil || follows
+        let takesVacatedAddress = left.contains(new.address) && entries[new.address] == .some(nil)
+        guard new.note.utf8.count <= ManualEntry.noteLimitOctets,
+            entries[new.address] == nil || takesVacatedAddress
         else { throw .unusableEdit(.duplicateOrLongEntry(new.address)) }
         let use =
-            follows
-            ? state.objection(toSuccessor: new)
-            : state.objection(to: new, after: former, claim: edit.claim)
+            takesVacatedAddress
+            ? state.blockingUse(forSuccessor: new)
+            : state.blockingUse(for: new, after: former, claim: edit.claim)
         if let use {
             throw .addressTaken(.address(new.address, use: use))
         }
         guard let key = new.recordKey, key != former?.recordKey else { return }
         if former?.aliases.contains(key.owner) != true,
-            let refusal = state.objection(toName: key.owner, of: new.address)
+            let refusal = state.refusal(ofName: key.owner, of: new.address)
         {
             guard refusal.reason == .heldByOther, edit.replaces else { throw refusal }
-            clear(key)
+            removeRecordSet(key)
         }
         if let taken = records[key] ?? nil, !taken.data.contains(new.address.address.octets) {
             throw .unusableEdit(.duplicateName(key.owner))
@@ -101,22 +102,25 @@ extension EditPlan {
 
     /// Validates an entry's new aliases, and clears the records in their way if `replaces` is set.
     /// The entry's former records must already be removed from the plan.
-    private mutating func checkAliases(of new: OwnEntry, after former: OwnEntry?, replaces: Bool)
+    private mutating func validateAliases(
+        of new: ManualEntry, after former: ManualEntry?, replaces: Bool
+    )
         throws(Refusal)
     {
         guard let name = new.name, !new.aliases.isEmpty else { return }
-        guard new.aliases.count <= OwnEntry.aliasLimit else { throw .tooMany(.aliases) }
+        guard new.aliases.count <= ManualEntry.aliasLimit else { throw .tooMany(.aliases) }
         if new.aliases.contains(name) { throw .unusableEdit(.duplicateName(name)) }
         for alias in new.aliases where former?.aliases.contains(alias) != true {
-            if let refusal = state.objection(toAlias: alias) { throw refusal }
+            if let refusal = state.refusal(ofAlias: alias) { throw refusal }
             let key = RecordSetKey(owner: alias, type: .cname)
-            guard set(key)?.data != [name.wire] else { continue }
+            guard recordSet(key)?.data != [name.wire] else { continue }
             if case .some(.some) = records[key] { throw .unusableEdit(.duplicateName(alias)) }
-            for other in state.zones.staticSets(at: alias).map(\.key) where set(other) != nil {
+            for other in state.zones.staticSets(at: alias).map(\.key) where recordSet(other) != nil
+            {
                 // A CNAME record that led to the entry already becomes its alias.
-                let isOwn = other == key && set(key)?.data.first == former?.name?.wire
+                let isOwn = other == key && recordSet(key)?.data.first == former?.name?.wire
                 guard replaces || isOwn else { throw .heldByOther(.staticRecord(other)) }
-                clear(other)
+                removeRecordSet(other)
             }
         }
     }
@@ -127,51 +131,51 @@ extension ReplicatedState {
     /// an existing entry keeps its address whoever else has come to use it.
     ///
     /// - Parameter claim: the key of the claim that found the address.
-    package func objection(
-        to new: OwnEntry, after former: OwnEntry?, claim: ClaimKey? = nil
+    package func blockingUse(
+        for new: ManualEntry, after former: ManualEntry?, claim: ClaimKey? = nil
     ) -> AddressUse? {
         let isInPlace = former?.address == new.address
         if isInPlace, new.isNote || former?.isNote == false { return nil }
-        let uses = addressTable.objections(
-            to: new.address, for: .entry(new, former: former?.address, claim: claim))
+        let uses = addressTable.blockingUses(
+            of: new.address, for: .entry(new, former: former?.address, claim: claim))
         return former == nil && new.isNote ? uses.first { $0.entry != nil } : uses.first
     }
 
     /// Why an entry cannot have its address once the entry that is there has left.
-    package func objection(toSuccessor new: OwnEntry) -> AddressUse? {
-        objection(to: new, after: OwnEntry(new.address))
+    package func blockingUse(forSuccessor new: ManualEntry) -> AddressUse? {
+        blockingUse(for: new, after: ManualEntry(new.address))
     }
 
     /// Why no entry can have an alias; `nil` if only own records or a guest may be in the way.
-    package func objection(toAlias alias: DomainName) -> Refusal? {
+    package func refusal(ofAlias alias: DomainName) -> Refusal? {
         guard zones.holds(alias) else { return .unusableEdit(.outsideZones(alias)) }
         if alias.isWildcard, let base = alias.parent,
             zones.zones[base] != nil || settings.naming.mapping(holding: base)?.domain == base
         {
             return .unusableEdit(.zoneWildcard(alias))
         }
-        return obstacle(at: alias, to: .cname)
+        return reservedOrDelegatedRefusal(at: alias, to: .cname)
     }
 
     /// Why an entry cannot have a name; `nil` if it can, or if only a guest has it.
-    package func objection(toName name: DomainName, of address: ScopedAddress) -> Refusal? {
+    package func refusal(ofName name: DomainName, of address: ScopedAddress) -> Refusal? {
         guard zones.apex(of: name) != nil else {
             return .unusableEdit(.outsideZones(name))
         }
-        let own = zones.staticSets(at: name).filter {
+        let statics = zones.staticSets(at: name).filter {
             $0.key.type == .cname || $0.key.type == address.address.recordType
         }
-        if let set = own.first {
+        if let set = statics.first {
             guard set.key.type == .cname || !set.data.contains(address.address.octets) else {
                 return nil
             }
             return .nameTaken(.otherData(set))
         }
-        return obstacle(at: name, to: address.address.recordType)
+        return reservedOrDelegatedRefusal(at: name, to: address.address.recordType)
     }
 
     /// A refusal if the name is that of a host or zone, or is delegated; otherwise `nil`.
-    private func obstacle(at name: DomainName, to type: RecordType) -> Refusal? {
+    private func reservedOrDelegatedRefusal(at name: DomainName, to type: RecordType) -> Refusal? {
         switch zones.obstacle(at: name, to: type) {
         case .reserved?: return .nameTaken(.hostOrZone(name))
         case .delegated(_, let cut)?:

@@ -16,13 +16,13 @@ extension EditPlan {
         }
         overrides[edit.guest] = edit.new
         var changed = entry
-        changed.set(entry.reported, edit.new)
+        changed.update(entry.reported, edit.new)
         for address in changed.assignedAddresses.subtracting(entry.assignedAddresses).sorted() {
             try assign(address, for: entry.guest, replaces: edit.replaces)
         }
         let before = Set(state.assignedNames(of: entry).map(\.name))
         for (name, text) in state.assignedNames(of: changed) where !before.contains(name) {
-            try check(name, isAlias: text != edit.new.name)
+            try validate(name, isAlias: text != edit.new.name)
             try assign(
                 name, for: edit.guest, isAlias: text != edit.new.name, replaces: edit.replaces)
         }
@@ -34,18 +34,22 @@ extension EditPlan {
         _ address: ScopedAddress, for guest: Guest, replaces: Bool
     ) throws(Refusal) {
         let table = state.addressTable
-        for use in table.objections(to: address, for: .assigned(to: guest)) {
-            guard !table.isFixed(use) else { throw .addressTaken(.address(address, use: use)) }
+        for use in table.blockingUses(of: address, for: .assigned(to: guest)) {
+            guard !table.cannotBeReplaced(use) else {
+                throw .addressTaken(.address(address, use: use))
+            }
             guard replaces else { throw .heldByOther(.address(address, use: use)) }
             if let entry = use.entry { remove(entry) }
             if let other = use.guest {
-                change(other) { $0.addresses.removeAll { $0.address.address == address.address } }
+                updateOverrides(other) {
+                    $0.addresses.removeAll { $0.address.address == address.address }
+                }
             }
         }
     }
 
     /// Throws for a name that no guest can have.
-    private func check(_ name: DomainName, isAlias: Bool) throws(Refusal) {
+    private func validate(_ name: DomainName, isAlias: Bool) throws(Refusal) {
         let policy = state.settings.naming
         guard policy.zone(of: name) != nil else {
             throw .unusableEdit(.outsideGuestZones(name))
@@ -73,11 +77,11 @@ extension EditPlan {
             isAlias || [.a, .aaaa, .cname].contains(set.key.type)
         }
         let shared = isAlias || replaces ? [] : entries(named: name, fitting: id).map(\.recordKey)
-        for key in sets.map(\.key) where set(key) != nil && !shared.contains(key) {
+        for key in sets.map(\.key) where recordSet(key) != nil && !shared.contains(key) {
             guard replaces else {
                 throw .heldByOther(.staticRecord(key))
             }
-            clear(key)
+            removeRecordSet(key)
         }
         for other in state.zones.guests(claiming: name).subtracting([id]).sorted() {
             guard let entry = state.guests[other], entry.goneAtSeconds == nil || entry.isMissing
@@ -87,7 +91,7 @@ extension EditPlan {
             guard replaces || !isHolder else {
                 throw .heldByOther(.name(name, of: .guest(vmid: other.vmid)))
             }
-            change(other) { overrides in
+            updateOverrides(other) { overrides in
                 if overrides.name.map(texts.contains) ?? false { overrides.name = nil }
                 overrides.aliases.removeAll(where: texts.contains)
             }
@@ -95,14 +99,14 @@ extension EditPlan {
     }
 
     /// The entries of a name that are at a guest's addresses, and have no other MAC address.
-    private func entries(named name: DomainName, fitting id: GuestID) -> [OwnEntry] {
+    private func entries(named name: DomainName, fitting id: GuestID) -> [ManualEntry] {
         guard state.rules.replay.keepsEntriesWhole, let guest = state.guests[id] else { return [] }
-        return guest.usedAddresses.compactMap(state.ownEntry).filter {
-            $0.name == name && ($0.mac == nil || $0.isOf(guest.guest))
+        return guest.usedAddresses.compactMap(state.manualEntry).filter {
+            $0.name == name && ($0.mac == nil || $0.matches(guest.guest))
         }
     }
 
-    private mutating func change(_ id: GuestID, _ body: (inout GuestOverrides) -> Void) {
+    private mutating func updateOverrides(_ id: GuestID, _ body: (inout GuestOverrides) -> Void) {
         guard var changed = overrides[id] ?? state.guests[id]?.guest.overrides else { return }
         body(&changed)
         overrides[id] = changed
@@ -123,9 +127,9 @@ extension ReplicatedState {
     package func assignedNames(of entry: GuestEntry) -> [(name: DomainName, text: String)] {
         let overrides = entry.guest.overrides
         guard !overrides.isEmpty else { return [] }
-        var shown = entry
-        shown.hiding = nil
-        let hosts = shown.publication(under: settings.naming, rules).claims.filter(\.isHost)
+        var unhidden = entry
+        unhidden.hiding = nil
+        let hosts = unhidden.publication(under: settings.naming, rules).claims.filter(\.isHost)
         let domains =
             hosts.isEmpty ? settings.naming.mappings.map(\.domain) : hosts.compactMap(\.name.parent)
         let names = { (text: String, domains: [DomainName]) -> [(DomainName, String)] in

@@ -7,7 +7,7 @@ import Zones
 
 /// An entry whose A or AAAA record gets another address.
 package struct EntryMove: Sendable {
-    package let entry: OwnEntry
+    package let entry: ManualEntry
     package let target: ScopedAddress
 
     /// The moves that changes of own records stand for: those that replace exactly one address of a
@@ -31,14 +31,14 @@ package struct EntryMove: Sendable {
 
     /// Why the entry cannot move with its record, as a phrase that follows the target address in a
     /// message; `nil` if it can.
-    package func obstacle(in state: ReplicatedState) -> String? {
-        objections(in: state).first?.phrase ?? sighting(in: state)
+    package func blockingReason(in state: ReplicatedState) -> String? {
+        blockingUses(in: state).first?.phrase ?? observedConflict(in: state)
     }
 
     /// Why the hosts' observations rule out the target address, as a phrase; `nil` if they do not.
-    fileprivate func sighting(in state: ReplicatedState) -> String? {
+    fileprivate func observedConflict(in state: ReplicatedState) -> String? {
         guard state.rules.replay.guardsEntryMoves else { return nil }
-        if let prefix = state.networks.shownNetwork(withEdge: target) {
+        if let prefix = state.networks.observedNetwork(withBoundary: target) {
             return "is the network or broadcast address of \(prefix)"
         }
         let seen = state.devices.at(target).map(\.mac)
@@ -47,11 +47,13 @@ package struct EntryMove: Sendable {
     }
 
     /// The uses that keep the entry from its new address. Other names may lead there too.
-    fileprivate func objections(in state: ReplicatedState) -> [AddressUse] {
+    fileprivate func blockingUses(in state: ReplicatedState) -> [AddressUse] {
         var moved = entry
         moved.address = target
-        return state.addressTable.objections(to: target, for: .entry(moved, former: entry.address))
-            .filter { !$0.isOwnRecord }
+        return state.addressTable.blockingUses(
+            of: target, for: .entry(moved, former: entry.address)
+        )
+        .filter { !$0.isStaticRecord }
     }
 }
 
@@ -80,17 +82,19 @@ extension EditPlan {
         let moves = EntryMove.all(in: changes, state)
         let moving = Set(moves.map(\.entry.address))
         let names = newNames(in: changes)
-        let touched = changes.keys.flatMap { key in
+        let affected = changes.keys.flatMap { key in
             state.entries.named(key.owner).filter { $0.recordKey == key }
         }
-        for entry in touched.sorted(by: { $0.address < $1.address }) {
+        for entry in affected.sorted(by: { $0.address < $1.address }) {
             let others = names[entry.address.address.octets] ?? []
             let isRenamed = others.count == 1 && !moving.contains(entry.address)
-            followRecord(of: entry, newName: isRenamed ? others.first : nil)
+            handleAddressRecordChange(of: entry, newName: isRenamed ? others.first : nil)
         }
-        let wanted = moves.filter { isImport || $0.sighting(in: state) == nil }
-        addMoves(possible(wanted), restamping: !isImport)
-        for key in changes.keys.sorted() where !isImport && key.type == .ptr { followPointer(key) }
+        let wanted = moves.filter { isImport || $0.observedConflict(in: state) == nil }
+        addMoves(feasibleMoves(wanted), restamping: !isImport)
+        for key in changes.keys.sorted() where !isImport && key.type == .ptr {
+            handlePTRChange(key)
+        }
         for key in changes.keys { records[key] = nil }
     }
 
@@ -110,28 +114,28 @@ extension EditPlan {
 
     /// Reacts to an entry's A or AAAA record gaining or losing its address: adds the PTR record,
     /// renames the entry to `newName`, or removes the PTR record.
-    private mutating func followRecord(of entry: OwnEntry, newName: DomainName?) {
-        let hadName = state.ownEntry(at: entry.address)?.name != nil
-        let data = entry.recordKey.flatMap(set)?.data ?? []
+    private mutating func handleAddressRecordChange(of entry: ManualEntry, newName: DomainName?) {
+        let hadName = state.manualEntry(at: entry.address)?.name != nil
+        let data = entry.recordKey.flatMap(recordSet)?.data ?? []
         guard hadName != data.contains(entry.address.address.octets) else { return }
         if !hadName {
-            addPointer(of: entry)
+            addPTR(of: entry)
         } else if let newName {
-            redirect(entry, to: newName)
+            retarget(entry, to: newName)
         } else {
-            for pointer in pointers(of: entry) { setData([], at: pointer) }
+            for pointer in ptrKeys(of: entry) { setData([], at: pointer) }
         }
     }
 
     /// Reacts to an edit of an entry's PTR record. If the new target is an unused name in our
     /// zones, it becomes the entry's second name. Any other target leaves the entry unchanged.
-    private mutating func followPointer(_ key: RecordSetKey) {
+    private mutating func handlePTRChange(_ key: RecordSetKey) {
         let pointed = IPAddress(reverseName: key.owner, by: state.rules)
         guard let address = pointed.map({ ScopedAddress($0) }),
-            entries[address] == nil, let entry = state.ownEntry(at: address),
+            entries[address] == nil, let entry = state.manualEntry(at: address),
             let former = entry.reverseName ?? entry.name,
             state.zones.statics.sets[key]?.data == [former.wire],
-            let data = set(key)?.data, data.count == 1, let name = DomainName(wire: data[0]),
+            let data = recordSet(key)?.data, data.count == 1, let name = DomainName(wire: data[0]),
             case .success = GivenName.read("\(name)"), state.zones.leadsNowhere(name),
             isFree(name, for: entry, as: address.address.recordType)
         else { return }
@@ -143,13 +147,13 @@ extension EditPlan {
     }
 
     /// The moves whose target is free, or is left by an entry that moves too.
-    func possible(_ moves: [EntryMove]) -> [EntryMove] {
+    func feasibleMoves(_ moves: [EntryMove]) -> [EntryMove] {
         let leaving = Set(moves.map(\.entry.address))
         var byTarget = Dictionary(grouping: moves, by: \.target)
         var blocked = moves.filter { move in
             byTarget[move.target]?.count != 1
                 || state.entries.all[move.target] != nil && !leaving.contains(move.target)
-                || move.objections(in: state).contains { $0.entry == nil }
+                || move.blockingUses(in: state).contains { $0.entry == nil }
         }
         while let move = blocked.popLast() {
             byTarget[move.target] = nil
@@ -163,7 +167,9 @@ extension EditPlan {
         // A second name moves along, unless the same change says where it leads.
         let named = moves.filter { move in
             state.rules.replay.keepsEntryRecords
-                && state.ownEntry(at: move.entry.address)?.reverseNameKey.map { records[$0] == nil }
+                && state.manualEntry(at: move.entry.address)?.reverseNameKey.map {
+                    records[$0] == nil
+                }
                     == true
         }
         for move in named { removeRecord(move.entry.reverseNameKey, of: move.entry) }
@@ -178,7 +184,7 @@ extension EditPlan {
             }
             entries[move.target] = entry
             if withSecondName.contains(move.target) { addReverseName(of: entry) }
-            addPointer(of: entry)
+            addPTR(of: entry)
         }
     }
 }

@@ -8,9 +8,9 @@ struct EditPlan {
     /// The own record sets that change; a value of `nil` removes one.
     var records: ZoneAudit.Changes = [:]
     /// The entries that change, keyed by address; a value of `nil` removes one.
-    var entries: [ScopedAddress: OwnEntry?] = [:]
+    var entries: [ScopedAddress: ManualEntry?] = [:]
     /// For each renamed record set, its former key, from which it inherits its comment and TTL.
-    var predecessors: [RecordSetKey: RecordSetKey] = [:]
+    var renamedFrom: [RecordSetKey: RecordSetKey] = [:]
     /// The new overrides of the guests that the edit changes.
     var overrides: [GuestID: GuestOverrides] = [:]
 
@@ -28,7 +28,7 @@ struct EditPlan {
         }
         let recordSteps = records.sorted { $0.key < $1.key }.map { key, set in
             let former = state.record(at: StaticKey(key))
-            let comment = state.staticNote(of: predecessors[key] ?? key)?.comment ?? ""
+            let comment = state.staticNote(of: renamedFrom[key] ?? key)?.comment ?? ""
             return EditStep.record(
                 StaticKey(key), from: former,
                 to: set.map { EditStep.Record(set: $0, comment: comment) })
@@ -37,12 +37,15 @@ struct EditPlan {
     }
 
     /// A static record set as it will be once the plan is applied.
-    func set(_ key: RecordSetKey) -> RecordSet? { records[key] ?? state.zones.statics.sets[key] }
+    func recordSet(_ key: RecordSetKey) -> RecordSet? {
+        records[key] ?? state.zones.statics.sets[key]
+    }
 
     /// Plans to replace a static record set's data. Empty data removes the set.
     mutating func setData(_ data: [[UInt8]], at key: RecordSetKey) {
-        let model = state.rules.replay.keepsEntryRecords ? predecessors[key] ?? key : key
-        let ttl = state.zones.statics.sets[model]?.ttlSeconds ?? state.settings.zones.times.fixed
+        let ttlSource = state.rules.replay.keepsEntryRecords ? renamedFrom[key] ?? key : key
+        let ttl =
+            state.zones.statics.sets[ttlSource]?.ttlSeconds ?? state.settings.zones.times.fixed
         let new =
             data.isEmpty
             ? nil : RecordSet(owner: key.owner, type: key.type, ttlSeconds: ttl, data: data)
@@ -50,33 +53,33 @@ struct EditPlan {
     }
 
     /// Removes an entry with its A or AAAA record, its aliases, and the PTR record of its name.
-    mutating func remove(_ entry: OwnEntry) {
+    mutating func remove(_ entry: ManualEntry) {
         entries[entry.address] = .some(nil)
         removeAliases(of: entry)
         if state.rules.replay.keepsEntriesWhole, let stored = state.entries.all[entry.address] {
-            for pointer in pointers(of: stored) { setData([], at: pointer) }
+            for ptr in ptrKeys(of: stored) { setData([], at: ptr) }
         }
         for key in [entry.recordKey, entry.reverseNameKey] { removeRecord(key, of: entry) }
     }
 
     /// Takes the entry's address out of one of its names, with the PTR record of that name.
-    mutating func removeRecord(_ key: RecordSetKey?, of entry: OwnEntry) {
+    mutating func removeRecord(_ key: RecordSetKey?, of entry: ManualEntry) {
         guard let key else { return }
-        setData((set(key)?.data ?? []).filter { $0 != entry.address.address.octets }, at: key)
-        if let pointer = pointerKey(of: entry), set(pointer)?.data == [key.owner.wire] {
-            setData([], at: pointer)
+        setData((recordSet(key)?.data ?? []).filter { $0 != entry.address.address.octets }, at: key)
+        if let ptr = ptrKey(of: entry), recordSet(ptr)?.data == [key.owner.wire] {
+            setData([], at: ptr)
         }
     }
 
     /// An alias stays if the device's entry for another address has it too.
-    private mutating func removeAliases(of entry: OwnEntry) {
+    private mutating func removeAliases(of entry: ManualEntry) {
         guard !entry.aliases.isEmpty, let name = state.entries.all[entry.address]?.name else {
             return
         }
         let others = state.entries.named(name).compactMap { entries[$0.address] ?? $0 }
         for alias in entry.aliases where !others.contains(where: { $0.aliases.contains(alias) }) {
             let key = RecordSetKey(owner: alias, type: .cname)
-            if set(key)?.data == [name.wire] { setData([], at: key) }
+            if recordSet(key)?.data == [name.wire] { setData([], at: key) }
         }
     }
 
@@ -84,7 +87,7 @@ struct EditPlan {
     ///
     /// - Parameter formerName: the name that it keeps pointing to if it has none, since that record
     ///   was removed or leads elsewhere.
-    mutating func add(_ new: OwnEntry, formerName: DomainName? = nil) {
+    mutating func add(_ new: ManualEntry, formerName: DomainName? = nil) {
         var entry = new
         entry.name = new.name ?? formerName
         if (new.aliases + [new.name]).contains(new.reverseName) { entry.reverseName = nil }
@@ -99,46 +102,46 @@ struct EditPlan {
             setData([key.owner.wire], at: RecordSetKey(owner: alias, type: .cname))
         }
         guard new.name != nil else { return }
-        setData((set(key)?.data ?? []) + [entry.address.address.octets], at: key)
-        addPointer(of: entry)
+        setData((recordSet(key)?.data ?? []) + [entry.address.address.octets], at: key)
+        addPTR(of: entry)
     }
 
-    mutating func addReverseName(of entry: OwnEntry) {
+    mutating func addReverseName(of entry: ManualEntry) {
         guard let key = entry.reverseNameKey else { return }
-        setData((set(key)?.data ?? []) + [entry.address.address.octets], at: key)
-        addPointer(of: entry, to: key.owner)
+        setData((recordSet(key)?.data ?? []) + [entry.address.address.octets], at: key)
+        addPTR(of: entry, to: key.owner)
     }
 
     /// Adds a PTR record for the entry's address, unless it has one or is in no reverse zone.
     ///
     /// - Parameter target: `nil` for the entry's name.
-    mutating func addPointer(of entry: OwnEntry, to target: DomainName? = nil) {
-        guard let name = target ?? entry.name, let pointer = pointerKey(of: entry),
-            set(pointer) == nil,
-            state.zones.occupants(of: pointer.owner).isEmpty
+    mutating func addPTR(of entry: ManualEntry, to target: DomainName? = nil) {
+        guard let name = target ?? entry.name, let ptr = ptrKey(of: entry),
+            recordSet(ptr) == nil,
+            state.zones.occupants(of: ptr.owner).isEmpty
         else { return }
-        setData([name.wire], at: pointer)
+        setData([name.wire], at: ptr)
     }
 
     /// Takes back the PTR record that the plan would add for a stored entry which has none.
-    mutating func keepPointerAbsent(of entry: OwnEntry) {
-        guard state.entries.all[entry.address] != nil, let pointer = pointerKey(of: entry),
-            state.zones.statics.sets[pointer] == nil
+    mutating func cancelAddedPTR(of entry: ManualEntry) {
+        guard state.entries.all[entry.address] != nil, let ptr = ptrKey(of: entry),
+            state.zones.statics.sets[ptr] == nil
         else { return }
-        records[pointer] = nil
+        records[ptr] = nil
     }
 
     /// The PTR records that give an entry's address its name, also outside the zones.
-    func pointers(of entry: OwnEntry) -> [RecordSetKey] {
+    func ptrKeys(of entry: ManualEntry) -> [RecordSetKey] {
         guard let name = entry.name else { return [] }
         return state.zones.statics.addresses[entry.address].filter {
-            $0.type == .ptr && set($0)?.data == [name.wire]
+            $0.type == .ptr && recordSet($0)?.data == [name.wire]
         }
     }
 
     /// Removes an own record set. Entries that have it as their name stay without one.
-    mutating func clear(_ key: RecordSetKey) {
-        let addresses = (set(key)?.data ?? []).compactMap { IPAddress(octets: $0) }
+    mutating func removeRecordSet(_ key: RecordSetKey) {
+        let addresses = (recordSet(key)?.data ?? []).compactMap { IPAddress(octets: $0) }
         for address in addresses.map({ ScopedAddress($0) }) where entries[address] == nil {
             guard var entry = state.editableEntry(at: address), entry.recordKey == key else {
                 continue
@@ -151,7 +154,7 @@ struct EditPlan {
     }
 
     /// The key of the entry's PTR record; `nil` if the address lies in no reverse zone of ours.
-    private func pointerKey(of entry: OwnEntry) -> RecordSetKey? {
+    private func ptrKey(of entry: ManualEntry) -> RecordSetKey? {
         guard entry.address.routingDomain == .global else { return nil }
         let address = entry.address.address
         let plain = DomainName(reverseOf: address)
@@ -162,9 +165,9 @@ struct EditPlan {
 }
 
 extension ReplicatedState {
-    func record(at place: StaticKey) -> EditStep.Record? {
-        zones.statics[place].map {
-            EditStep.Record(set: $0, comment: staticIndex.notes[place]?.comment ?? "")
+    func record(at key: StaticKey) -> EditStep.Record? {
+        zones.statics[key].map {
+            EditStep.Record(set: $0, comment: staticIndex.notes[key]?.comment ?? "")
         }
     }
 }

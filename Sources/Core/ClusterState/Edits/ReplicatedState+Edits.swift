@@ -12,7 +12,7 @@ extension ReplicatedState {
                 return try apply(importing: edit, of: command, by: node)
             case .entries(let edit):
                 lastSteps = try EditPlan(edit, in: self).steps
-                endClaim(of: edit)
+                removeTemporaryClaim(of: edit)
             case .mute(let mutings): lastSteps = try Muting.steps(mutings, in: self)
             case .resolver(let edit): lastSteps = try edit.steps(in: resolvers)
             case .undo(let order): return try undo(order, by: node)
@@ -23,7 +23,7 @@ extension ReplicatedState {
         } catch {
             return (.refused(error), [])
         }
-        if !lastSteps.isEmpty { keepRevision(of: lastSteps, command) }
+        if !lastSteps.isEmpty { recordRevision(of: lastSteps, command) }
         return (.done, applySteps(lastSteps, by: node))
     }
 
@@ -35,7 +35,7 @@ extension ReplicatedState {
         let result = apply(edit.networks, with: steps, by: node)
         guard result.outcome.refusal == nil else { return result }
         lastSteps = steps + edit.networks.map(EditStep.network)
-        keepRevision(of: lastSteps, command)
+        recordRevision(of: lastSteps, command)
         return result
     }
 
@@ -60,43 +60,43 @@ extension ReplicatedState {
     }
 
     /// Removes the temporary claim that found the address for the edit's new entry.
-    private mutating func endClaim(of edit: EntryEdit) {
+    private mutating func removeTemporaryClaim(of edit: EntryEdit) {
         let claim = edit.changes.first?.new.flatMap { self.claim(on: $0.address) }
         if let claim, claim.key == edit.claim { claimTable.remove(claim.slot) }
     }
 
     /// Applies validated edit steps and updates the zones, bypassing the mass-change brake.
     mutating func applySteps(_ steps: [EditStep], by node: NodeID?) -> [ZoneChange] {
-        make(steps, by: node)
+        applyWithoutCommit(steps, by: node)
         let changes = commitZones()
-        passBrakeAtProviders(changes)
+        exemptFromProviderBrakes(changes)
         return changes
     }
 
     /// Applies and records the entry changes that a command causes, before it updates the zones.
-    mutating func follow(_ steps: [EditStep], by node: NodeID?) {
-        make(steps, by: node)
+    mutating func applySideEffects(_ steps: [EditStep], by node: NodeID?) {
+        applyWithoutCommit(steps, by: node)
         lastSteps += steps
     }
 
     /// Remembers the addresses that entries leave, until an entry has them again.
-    private mutating func rememberVacatedAddresses(after steps: [EditStep]) {
+    private mutating func recordVacatedAddresses(after steps: [EditStep]) {
         for case .entry(let address, nil, let new?) in steps where !new.isNote {
             guard let ended = endedClaim(on: address),
                 ended.key == VacatedAddress(address: address).key
             else { continue }
             endedClaims.remove(ended.slot)
         }
-        remember(ended: VacatedAddress.all(after: steps).compactMap { $0.endedClaim(in: self) })
+        recordEnded(claims: VacatedAddress.all(after: steps).compactMap { $0.endedClaim(in: self) })
     }
 
     /// Applies edit steps to the state, without committing the zones.
-    private mutating func make(_ steps: [EditStep], by node: NodeID?) {
-        if rules.replay.guardsEntryMoves { rememberVacatedAddresses(after: steps) }
+    private mutating func applyWithoutCommit(_ steps: [EditStep], by node: NodeID?) {
+        if rules.replay.guardsEntryMoves { recordVacatedAddresses(after: steps) }
         for step in steps {
             switch step {
-            case .record(let place, _, let new):
-                put(new?.set, at: place, comment: new?.comment ?? "", by: node)
+            case .record(let key, _, let new):
+                setStatic(new?.set, at: key, comment: new?.comment ?? "", by: node)
             case .entry(let address, _, let new):
                 entries.put(new, at: address)
                 // A guest there may share the entry's name.
@@ -104,13 +104,13 @@ extension ReplicatedState {
             case .overrides(let id, _, let new):
                 guard var entry = guests[id] else { continue }
                 let aliases = Set(entry.assignedAliases(in: self))
-                entry.set(entry.reported, new)
+                entry.update(entry.reported, new)
                 for name in aliases.symmetricDifference(entry.assignedAliases(in: self)) {
                     markEdited(at: name)
                 }
                 // Whether its new name is taken remains to be seen.
                 entry.isHostNameTaken = false
-                derive(entry, atSeconds: clockSeconds)
+                deriveClaims(entry, atSeconds: clockSeconds)
                 zones.followOperator()
                 markPendingForIPAM([id])
             case .hiding(let id, _, let comment):
@@ -129,7 +129,7 @@ extension ReplicatedState {
 
     /// Flags the pending writes of these changes as sightings, which the providers' mass-change
     /// brakes let through: the operator has asked for them.
-    private mutating func passBrakeAtProviders(_ changes: [ZoneChange]) {
+    private mutating func exemptFromProviderBrakes(_ changes: [ZoneChange]) {
         let keys = changes.flatMap { change -> [RecordSetKey] in
             switch change {
             case .updated(let difference), .drafted(let difference):

@@ -7,7 +7,7 @@ extension ReplicatedState {
     func revision(order: UInt64) -> Revision? { revisions.last { $0.order == order } }
 
     /// The steps that a command other than `edit` is about to make, to be recorded for undo.
-    func steps(of body: Command.Body) -> [EditStep] {
+    func undoableSteps(of body: Command.Body) -> [EditStep] {
         switch body {
         case .editRecords(let edit) where edit.isImport: return edit.zone.map { [.zone($0)] } ?? []
         case .editRecords(let edit):
@@ -26,22 +26,22 @@ extension ReplicatedState {
         case .keyed(.setRights(let key, _)):
             guard let former = updateKeys[key.name] else { return [] }
             return [.rights(from: former.rights, to: key.rights)]
-                + key.forbiddenSets(in: zones).map { .keyed(KeyedStep($0)) }
+                + key.forbiddenSets(in: zones).map { .keyed(DynamicRecordStep($0)) }
         default: return []
         }
     }
 
     /// Records a command's steps as a revision for undo, after they were applied. Drops the oldest
     /// revisions beyond the limits.
-    mutating func keepRevision(of steps: [EditStep], _ command: Command) {
+    mutating func recordRevision(of steps: [EditStep], _ command: Command) {
         if case .reverseZone(let reversal) = command.body { followReversal(of: reversal.apex) }
-        if endsUndo(command) { recordLaterRequest(of: command.author) }
-        let isFinal = isFinal(command.body, steps)
+        if blocksUndo(command) { recordLaterRequest(of: command.author) }
+        let isIrreversible = isIrreversible(command.body, steps)
         let steps = steps.filter { step in
             guard case .zone(let apex) = step else { return !step.changesNothing }
-            return reversibleVersion(of: apex) == index
+            return undoableVersion(of: apex) == index
         }
-        guard !steps.isEmpty || isFinal else { return }
+        guard !steps.isEmpty || isIrreversible else { return }
         revisions.append(
             Revision(
                 order: order, index: index, seconds: clockSeconds,
@@ -58,19 +58,19 @@ extension ReplicatedState {
     }
 
     /// Whether an edit that was just made cannot be undone.
-    private func isFinal(_ body: Command.Body, _ steps: [EditStep]) -> Bool {
+    private func isIrreversible(_ body: Command.Body, _ steps: [EditStep]) -> Bool {
         switch (body, steps.first) {
         case (.keyed(.add), _), (.keyed(.remove), _), (.edit(.forget), _): true
         case (.keyed(.replaceSecret), _): true
         // The change was too large to keep.
-        case (_, .zone(let apex)?): reversibleVersion(of: apex) == nil
+        case (_, .zone(let apex)?): undoableVersion(of: apex) == nil
         default: false
         }
     }
 
     /// Whether a command that leaves no revision keeps `undo` from the edit before it. Approvals
     /// only complete that edit, and the edits of a restored backup have no number to be undone by.
-    private func endsUndo(_ command: Command) -> Bool {
+    private func blocksUndo(_ command: Command) -> Bool {
         switch command.body {
         case .claim, .settleClaim, .allocate(.keep), .freeAddress, .configure, .pausePublishing,
             .signZone, .unsignZone, .allowReplacement, .forgetProvider:
@@ -88,7 +88,7 @@ extension ReplicatedState {
         guard let author,
             let place = revisions.lastIndex(where: { $0.person == author.person })
         else { return }
-        revisions[place].laterRequest = author.request
+        revisions[place].laterIrreversibleRequest = author.request
     }
 
     /// Attaches a zone's undo data to the latest revision, and drops undo data over the size limit.
@@ -120,9 +120,9 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     /// The names written with an update key that undoing a revision would leave alone, sorted.
-    package func namesKept(undoing revision: Revision) -> [DomainName] {
+    package func dynamicNamesKept(undoing revision: Revision) -> [DomainName] {
         switch revision.isUndone ? nil : try? UndoPlan(revision, in: self) {
-        case .steps(let undo)?: undo.kept.sorted()
+        case .steps(let undo)?: undo.keptNames.sorted()
         case .zone(let plan)?: plan.keptLeases
         default: []
         }
@@ -130,7 +130,8 @@ extension ReplicatedState {
 
     /// Takes a revision back, unless it was already.
     mutating func undo(_ order: UInt64, by node: NodeID?) throws(Refusal) -> CommandResult {
-        guard let place = revisions.lastIndex(where: { $0.order == order && !$0.isFinal }) else {
+        guard let place = revisions.lastIndex(where: { $0.order == order && !$0.isIrreversible })
+        else {
             throw .unusableEdit(.revisionExpired)
         }
         let revision = revisions[place]
@@ -141,7 +142,7 @@ extension ReplicatedState {
             case .imported(let undo, let networks):
                 apply(networks, with: undo.steps, undoing: revision, by: node)
             case .network(let change): undo(revision, by: change)
-            case .withdrawal(let change): withdrawWaiting(by: change)
+            case .withdrawal(let change): withdrawPending(by: change)
             case .zone(let plan): apply(plan, takesNames: false, by: node)
             }
         guard result.outcome.refusal == nil else { return result }

@@ -5,13 +5,13 @@ import Zones
 /// How a revision is undone. That is possible if the objects that it changed are unchanged since,
 /// and nobody has taken their former names or addresses.
 enum UndoPlan {
-    case steps(KeyedUndo)
+    case steps(DynamicRecordUndo)
     /// An import that has also changed networks.
-    case imported(KeyedUndo, [NetworkChange])
+    case imported(DynamicRecordUndo, [NetworkChange])
     case network(NetworkChange)
     /// The change of a network that never came into force; this one leads back from it.
     case withdrawal(NetworkChange)
-    case zone(ZoneReversalPlan)
+    case zone(ZoneUndoPlan)
 
     init(_ revision: Revision, in state: ReplicatedState) throws(Refusal) {
         self = try UndoCheck(revision, in: state).plan()
@@ -45,8 +45,8 @@ struct UndoCheck {
         return !undoOrders.contains(order) || changedLater.contains(holder)
     }
 
-    func isNew(_ place: StaticKey, _ note: StaticNote?) -> Bool {
-        isNew((note?.version ?? 0) + state.orderOffset, for: .record(place))
+    func isNew(_ key: StaticKey, _ note: StaticNote?) -> Bool {
+        isNew((note?.version ?? 0) + state.orderOffset, for: .record(key))
     }
 
     fileprivate func plan() throws(Refusal) -> UndoPlan {
@@ -54,31 +54,33 @@ struct UndoCheck {
         let networks = steps.compactMap { if case .network(let one) = $0 { one } else { nil } }
         if case .network(let change)? = steps.first, networks.count == 1 { return try plan(change) }
         if case .zone(let apex)? = steps.first {
-            guard let plan = reversal(of: apex) else { throw .changedSince(.zone(apex)) }
+            guard let plan = zoneUndoPlan(of: apex) else { throw .changedSince(.zone(apex)) }
             return .zone(plan)
         }
-        if let step = steps.first(where: { !isAsLeft($0) }) { throw .changedSince(step.subject) }
+        if let step = steps.first(where: { !isUnchangedSince($0) }) {
+            throw .changedSince(step.subject)
+        }
         let mutings = steps.compactMap { if case .muting(let muting) = $0 { muting } else { nil } }
         if !mutings.isEmpty { _ = try Muting.steps(mutings, in: state) }
         for case .resolver(let edit) in steps { _ = try edit.steps(in: state.resolvers) }
         let others = steps.filter { if case .network = $0 { false } else { true } }
-        let undo = KeyedUndo(others, in: state)
-        if undo.steps.isEmpty, let step = undo.obstacle {
+        let undo = DynamicRecordUndo(others, in: state)
+        if undo.steps.isEmpty, let step = undo.firstBlockedStep {
             let isGone = state.updateKeys[step.keyName] == nil
             throw isGone
                 ? .unknownKey(name: step.keyName) : .changedSince(.record(StaticKey(step.key)))
         }
-        if let refusal = state.excess(of: undo.steps) { throw refusal }
-        try checkHolders(of: undo.steps)
+        if let refusal = state.quotaRefusal(of: undo.steps) { throw refusal }
+        try checkForNewHolders(of: undo.steps)
         return networks.isEmpty ? .steps(undo) : .imported(undo, networks)
     }
 
     private func plan(_ change: NetworkChange) throws(Refusal) -> UndoPlan {
         // An amendment may have got a name or another prefix since.
-        let found = change.former.flatMap { $0.network.isAmendment ? $0.firstPool : nil }
+        let found = change.former.flatMap { $0.network.isAmendment ? $0.originalPool : nil }
         let present =
-            state.givenSettings.subject(of: change)
-            ?? state.givenSettings.addedNetworks.first { $0.firstPool == found }
+            state.configuredSettings.addedNetwork(changedBy: change)
+            ?? state.configuredSettings.addedNetworks.first { $0.originalPool == found }
         if present == change.former { return .network(change) }
         guard present == change.new,
             !changedLater.contains(.network(change.name))
@@ -87,26 +89,27 @@ struct UndoCheck {
     }
 
     /// The plan that undoes the revision's zone change; `nil` if anything it did has changed since.
-    private func reversal(of apex: DomainName) -> ZoneReversalPlan? {
+    private func zoneUndoPlan(of apex: DomainName) -> ZoneUndoPlan? {
         let isLast = state.revisions.last { $0.steps == revision.steps }?.order == revision.order
-        if isLast, !state.isUndone(apex), let plan = state.reversal(of: apex, takesNames: false),
+        if isLast, !state.isUndone(apex),
+            let plan = state.zoneUndoPlan(of: apex, takesNames: false),
             plan.kept.isEmpty
         {
             return plan
         }
         guard let record = revision.zoneChange, !changedLater.contains(.zone(apex)),
-            state.zones.statics.zones[apex] == record.presentZone
+            state.zones.statics.zones[apex] == record.newZone
         else { return nil }
-        let plan = state.reversal(
+        let plan = state.zoneUndoPlan(
             record, of: apex, takesNames: false, isLater: isNew,
             isNewcomer: { isNew($0, for: .guest(vmid: $1.vmid)) })
         return plan.kept.isEmpty ? plan : nil
     }
 
     /// Whether the object of an undo step is still as the revision left it.
-    private func isAsLeft(_ step: EditStep) -> Bool {
+    private func isUnchangedSince(_ step: EditStep) -> Bool {
         switch step {
-        case .record(let place, let present, _): state.record(at: place) == present
+        case .record(let key, let present, _): state.record(at: key) == present
         case .entry(let address, let present, _): state.entries.all[address] == present
         case .overrides(let id, let present, _): state.guests[id]?.guest.overrides == present
         case .hiding(let id, let present, _):
@@ -115,28 +118,29 @@ struct UndoCheck {
         case .muting: !changedLater.contains(step.subject)
         case .resolver: !changedLater.contains(step.subject)
         case .rights(let present, _): state.updateKeys[present.name]?.rights == present
-        case .network(let change): state.givenSettings.subject(of: change) == change.former
+        case .network(let change):
+            state.configuredSettings.addedNetwork(changedBy: change) == change.former
         case .keyed, .zone: true
         }
     }
 
     /// Throws if somebody has got a name or an address since, which the steps would give back.
-    private func checkHolders(of steps: [EditStep]) throws(Refusal) {
+    private func checkForNewHolders(of steps: [EditStep]) throws(Refusal) {
         var changes: [DomainName?: ZoneAudit.Changes] = [:]
         for step in steps {
-            let (names, addresses) = regained(by: step)
+            let (names, addresses) = restoredNamesAndAddresses(by: step)
             for address in addresses.sorted() {
-                guard let use = state.addressTable.newcomer(at: address, since: self) else {
+                guard let use = state.addressTable.newHolder(at: address, since: self) else {
                     continue
                 }
                 throw .heldSince(.address(address, use: use))
             }
             for name in names.sorted() {
-                guard let holder = newcomer(at: name, besides: step) else { continue }
+                guard let holder = newHolder(at: name, besides: step) else { continue }
                 throw .heldSince(.name(name, of: holder))
             }
-            if case .record(let place, _, let new) = step, !wasWithoutZone(place.key.owner) {
-                changes[place.outer, default: [:]][place.key] = .some(new?.set)
+            if case .record(let key, _, let new) = step, !wasWithoutZone(key.key.owner) {
+                changes[key.outer, default: [:]][key.key] = .some(new?.set)
             }
         }
         for (zone, sets) in changes.sorted(by: { ($0.key ?? .root) < ($1.key ?? .root) }) {
@@ -144,8 +148,8 @@ struct UndoCheck {
                 $0.value != nil && state.zones.apex(of: $0.key.owner) == nil
             }
             if isGone { throw .changedSince(.zoneOfRecords) }
-            if let refusal = state.objection(
-                to: sets, ZoneAudit.Scope(zone: zone), takesNames: true)
+            if let refusal = state.refusal(
+                of: sets, ZoneAudit.Scope(zone: zone), takesNames: true)
             {
                 throw refusal
             }
@@ -164,13 +168,15 @@ struct UndoCheck {
     }
 
     /// The names and addresses that an undo step would give back to their former holder.
-    private func regained(by step: EditStep) -> (Set<DomainName>, Set<ScopedAddress>) {
+    private func restoredNamesAndAddresses(by step: EditStep) -> (
+        Set<DomainName>, Set<ScopedAddress>
+    ) {
         switch step {
-        case .record(let place, nil, let new?):
-            let isAddress = [.a, .aaaa].contains(place.key.type)
+        case .record(let key, nil, let new?):
+            let isAddress = [.a, .aaaa].contains(key.key.type)
             let addresses = new.set.data.compactMap { isAddress ? IPAddress(octets: $0) : nil }
-            let isGuests = RecordType.published.contains(place.key.type)
-            return (isGuests ? [place.key.owner] : [], Set(addresses.map { ScopedAddress($0) }))
+            let isGuestType = RecordType.published.contains(key.key.type)
+            return (isGuestType ? [key.key.owner] : [], Set(addresses.map { ScopedAddress($0) }))
         case .keyed(let step) where [.a, .aaaa].contains(step.key.type):
             let data = Set(step.new?.records.data ?? []).subtracting(
                 step.former?.records.data ?? [])
@@ -179,13 +185,13 @@ struct UndoCheck {
         where !new.isNote || state.guests(using: address).isEmpty:
             return ([], [address])
         case .overrides(let id, _, let new):
-            return regained(by: id) { $0.set($0.reported, new) }
-        case .hiding(let id, _, nil): return regained(by: id) { $0.hiding = nil }
+            return restoredNamesAndAddresses(by: id) { $0.update($0.reported, new) }
+        case .hiding(let id, _, nil): return restoredNamesAndAddresses(by: id) { $0.hiding = nil }
         default: return ([], [])
         }
     }
 
-    private func regained(
+    private func restoredNamesAndAddresses(
         by id: GuestID, _ change: (inout GuestEntry) -> Void
     ) -> (Set<DomainName>, Set<ScopedAddress>) {
         guard let present = state.guests[id] else { return ([], []) }
@@ -199,7 +205,7 @@ struct UndoCheck {
     }
 
     /// The guest or record that has taken a name since the revision, if any.
-    private func newcomer(at name: DomainName, besides step: EditStep)
+    private func newHolder(at name: DomainName, besides step: EditStep)
         -> Refusal.Subject?
     {
         let guest = state.zones.occupants(of: name).sorted().first { id in

@@ -7,20 +7,20 @@ package struct VacatedAddress {
 
     /// The addresses that these steps leave without an entry because it has moved, in their order.
     package static func all(after steps: [EditStep]) -> [VacatedAddress] {
-        var gone: [OwnEntry] = []
-        var placed: [OwnEntry] = []
+        var removed: [ManualEntry] = []
+        var added: [ManualEntry] = []
         for case .entry(_, let from, let to) in steps {
-            if let to { placed.append(to) } else if let from { gone.append(from) }
+            if let to { added.append(to) } else if let from { removed.append(from) }
         }
-        guard !gone.isEmpty else { return [] }
-        let names = Set(placed.compactMap(\.name))
-        let macs = Set(placed.compactMap(\.mac))
+        guard !removed.isEmpty else { return [] }
+        let names = Set(added.compactMap(\.name))
+        let macs = Set(added.compactMap(\.mac))
         // An entry that moves alone may change its name and MAC address on the way.
-        let isAlone =
-            gone.count == 1
+        let isSingleMove =
+            removed.count == 1
             && steps.contains { if case .entry(_, nil, _?) = $0 { true } else { false } }
-        return gone.filter { entry in
-            isAlone && !entry.isNote || entry.name.map(names.contains) == true
+        return removed.filter { entry in
+            isSingleMove && !entry.isNote || entry.name.map(names.contains) == true
                 || entry.mac.map(macs.contains) == true
         }.map { VacatedAddress(address: $0.address) }
     }

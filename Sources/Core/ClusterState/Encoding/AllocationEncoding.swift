@@ -22,8 +22,8 @@ extension Allocation {
         self.init(
             number: message.number, server: message.server, pool: try ClaimPool(message.pool),
             key: try ClaimKey(message.key), sinceSeconds: message.sinceSeconds)
-        made = message.hasMade ? try AllocatedAddress(message.made) : nil
-        isEnding = message.isEnding
+        created = message.hasMade ? try AllocatedAddress(message.made) : nil
+        isBeingRemoved = message.isEnding
     }
 
     var message: MessageAllocation {
@@ -33,8 +33,8 @@ extension Allocation {
         message.pool = pool.message
         message.key = key.message
         message.sinceSeconds = sinceSeconds
-        if let made { message.made = made.message }
-        message.isEnding = isEnding
+        if let created { message.made = created.message }
+        message.isEnding = isBeingRemoved
         return message
     }
 }
@@ -79,7 +79,7 @@ extension ReplicatedState {
     mutating func restore(_ message: MessageAllocation) throws(ClusterStateError) {
         let allocation = try Allocation(message)
         guard allocationTable[allocation.number] == nil else {
-            throw .meaningless(field: "snapshot.allocations")
+            throw .invalidValue(field: "snapshot.allocations")
         }
         allocationTable.put(allocation)
     }

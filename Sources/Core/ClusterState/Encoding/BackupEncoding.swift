@@ -2,13 +2,13 @@ import ClusterMessages
 
 extension BackupPart {
     init(_ message: MessageBackupPart) {
-        self.init(number: message.number, place: message.place, octets: Array(message.octets))
+        self.init(number: message.number, position: message.place, octets: Array(message.octets))
     }
 
     var message: MessageBackupPart {
         var message = MessageBackupPart()
         message.number = number
-        message.place = place
+        message.place = position
         message.octets = FieldReading.bytes(octets)
         return message
     }
@@ -17,7 +17,7 @@ extension BackupPart {
 extension ReplicatedState {
     /// The parts of a backup that is being restored, as records of a snapshot.
     var backupPartRecords: [SnapshotRecord] {
-        guard let stage = backupStage else { return [] }
+        guard let stage = stagedBackup else { return [] }
         return stage.parts.map { part in
             var message = part.message
             message.sinceSeconds = stage.sinceSeconds
@@ -26,8 +26,8 @@ extension ReplicatedState {
     }
 
     mutating func restore(_ message: MessageBackupPart) {
-        if backupStage == nil { backupStage = BackupStage(sinceSeconds: message.sinceSeconds) }
-        backupStage?.parts.append(BackupPart(message))
+        if stagedBackup == nil { stagedBackup = StagedBackup(sinceSeconds: message.sinceSeconds) }
+        stagedBackup?.parts.append(BackupPart(message))
     }
 }
 

@@ -7,13 +7,13 @@ import Zones
 extension ZoneBrake {
     init(_ message: MessageZoneBrake, apex: DomainName) throws(ClusterStateError) {
         guard message.held.isEmpty != message.hasReason else {
-            throw .meaningless(field: "zone_brake.reason")
+            throw .invalidValue(field: "zone_brake.reason")
         }
         var held: [HeldSet] = []
         for set in message.held {
             let set = try HeldSet(set)
             guard set.key.owner.isAtOrBelow(apex) else {
-                throw .meaningless(field: "held_set.key")
+                throw .invalidValue(field: "held_set.key")
             }
             held.append(set)
         }
@@ -62,9 +62,9 @@ extension HeldSet {
     /// Decodes a record set held by the brake. Its `wanted` value is not stored, but derived later.
     fileprivate init(_ message: MessageHeldSet) throws(ClusterStateError) {
         let key = try FieldReading.key(message.key, "held_set.key")
-        guard !key.type.isAuthority else { throw .meaningless(field: "held_set.key") }
+        guard !key.type.isAuthority else { throw .invalidValue(field: "held_set.key") }
         guard message.data.allSatisfy({ $0.count <= RecordSet.dataLimitOctets }) else {
-            throw .meaningless(field: "held_set.data")
+            throw .invalidValue(field: "held_set.data")
         }
         let current =
             message.data.isEmpty
@@ -94,7 +94,7 @@ extension Brake.Reason {
     fileprivate init(_ message: MessageZoneBrake.Reason) throws(ClusterStateError) {
         guard let entries = Int(exactly: message.entries), let asked = Int(exactly: message.asked),
             let allowed = Int(exactly: message.allowed)
-        else { throw .meaningless(field: "zone_brake.reason") }
+        else { throw .invalidValue(field: "zone_brake.reason") }
         self =
             if message.isRecovering {
                 .recovering(waiting: asked)

@@ -23,7 +23,7 @@ extension AddressRange {
     init(_ message: MessageAddressRange, _ field: String) throws(ClusterStateError) {
         let first = try FieldReading.address(message.first, field)
         let last = try FieldReading.address(message.last, field)
-        self = try FieldReading.valid(AddressRange(first: first, last: last), field)
+        self = try FieldReading.require(AddressRange(first: first, last: last), field)
     }
 
     static func list(
@@ -47,7 +47,7 @@ extension ClaimKey {
         case .token(let token): self = .token(token)
         case .owned(let owned): self = .owned(owned.name, by: owned.user)
         case .id(let text): self = .id(text)
-        case nil: throw .meaningless(field: "claim_key")
+        case nil: throw .invalidValue(field: "claim_key")
         }
     }
 
@@ -121,8 +121,8 @@ extension ClaimRequest {
             strategy: try ClaimStrategy(message.strategy), lifeSeconds: message.lifeSeconds,
             isOffer: message.offer, followsGuest: message.followsGuest)
         guest = message.hasGuest ? ClaimedGuest(message.guest) : nil
-        takesOver = message.hasTakesOver ? message.takesOver : nil
-        maker = message.hasMaker ? message.maker : nil
+        takeoverVMID = message.hasTakesOver ? message.takesOver : nil
+        requestingUser = message.hasMaker ? message.maker : nil
         hasAlternatives = message.isPartial
         guard message.hasChosen else { return }
         chosen = ChosenAddresses(
@@ -139,8 +139,8 @@ extension ClaimRequest {
         message.strategy = strategy.message
         message.lifeSeconds = lifeSeconds
         if let guest { message.guest = guest.message }
-        if let takesOver { message.takesOver = takesOver }
-        if let maker { message.maker = maker }
+        if let takeoverVMID { message.takesOver = takeoverVMID }
+        if let requestingUser { message.maker = requestingUser }
         message.isPartial = hasAlternatives
         if let chosen {
             message.chosen.free = chosen.free.map(\.message)
@@ -152,9 +152,9 @@ extension ClaimRequest {
     }
 }
 
-extension ClaimSettlement {
+extension ClaimAction {
     init(_ message: MessageClaimAction) throws(ClusterStateError) {
-        let action: Action
+        let action: Kind
         switch message.action {
         case .confirm: action = .confirm
         case .release: action = .release
@@ -189,9 +189,9 @@ extension Claim {
             expiresAtSeconds: message.hasExpiresAtSeconds ? message.expiresAtSeconds : nil,
             isOffer: message.offer, followsGuest: message.followsGuest,
             guest: message.hasGuest ? ClaimedGuest(message.guest) : nil,
-            maker: message.hasMaker ? message.maker : nil, isReleased: message.released)
+            requestingUser: message.hasMaker ? message.maker : nil, isReleased: message.released)
         guard pool.subnet.contains(address) else {
-            throw .meaningless(field: "claim.address")
+            throw .invalidValue(field: "claim.address")
         }
     }
 
@@ -204,7 +204,7 @@ extension Claim {
         message.grantedAtSeconds = grantedAtSeconds
         if let expiresAtSeconds { message.expiresAtSeconds = expiresAtSeconds }
         if let guest { message.guest = guest.message }
-        if let maker { message.maker = maker }
+        if let requestingUser { message.maker = requestingUser }
         message.released = isReleased
         message.offer = isOffer
         message.followsGuest = followsGuest

@@ -50,19 +50,19 @@ extension Command.Body {
         case .configure(let message):
             self = .configure(
                 try ClusterSettings(message.settings),
-                ConfigureTerms(
+                ConfigureConditions(
                     base: message.hasBase ? message.base : nil, isApproved: message.isApproved))
         case .advance: self = .advance
         case .reportHosts(let report): self = .reportHosts(try report.hosts.map(Host.init))
         case .reportGuests(let report):
-            let cluster = try Self.founded(cluster)
+            let cluster = try Self.requireCluster(cluster)
             var reports: [GuestReport] = []
             for message in report.reports {
                 reports.append(try GuestReport(message, cluster: cluster))
             }
             self = .reportGuests(reports)
         case .reportGone(let report):
-            let cluster = try Self.founded(cluster)
+            let cluster = try Self.requireCluster(cluster)
             self = .reportGone(report.guests.map { GuestID($0, cluster: cluster) })
         case .recordWrites(let message): self = .recordWrites(try WriteReport(message))
         case .owe(let message):
@@ -81,15 +81,15 @@ extension Command.Body {
             self = .settleSettings(version: message.version, isApproved: message.isApproved)
         case .raiseLevel(let message): self = .raiseLevel(message.level)
         case .claimAddress(let message): self = .claim(try ClaimRequest(message))
-        case .settleClaim(let message): self = .settleClaim(try ClaimSettlement(message))
+        case .settleClaim(let message): self = .settleClaim(try ClaimAction(message))
         case .editRecords(let message): self = .editRecords(try RecordEdit(message))
         case .stageRecords(let message):
             self = .stageRecords(
                 message.stage, try RecordSet.sets(message.sets, "stage_records.sets"))
         case .importZone(let message): self = .importZone(try ZoneImport(message))
         case .removeZone(let message): self = .removeZone(try ZoneRemoval(message))
-        case .reverseZone(let message): self = .reverseZone(try ZoneReversal(message))
-        case .signZone(let message): self = .signZone(try SigningOrder(message))
+        case .reverseZone(let message): self = .reverseZone(try ZoneUndo(message))
+        case .signZone(let message): self = .signZone(try SigningRequest(message))
         case .publishZone(let message): self = .publishZone(try ZonePublication(message))
         case .unsignZone(let message):
             self = .unsignZone(
@@ -114,25 +114,26 @@ extension Command.Body {
     ) throws(ClusterStateError) {
         switch message {
         case .oweGuests(let message):
-            let cluster = try Self.founded(cluster)
+            let cluster = try Self.requireCluster(cluster)
             self = .markGuestsPending(
                 server: message.server, message.guests.map { GuestID($0, cluster: cluster) })
         case .recordGuests(let message):
-            self = .recordGuests(GuestWriteReport(message, cluster: try Self.founded(cluster)))
+            self = .recordGuests(
+                IPAMWriteReport(message, cluster: try Self.requireCluster(cluster)))
         case .reportLinks(let message): self = .reportLinks(try HostLinks(message))
         case .reportDevices(let message): self = .reportDevices(try DeviceReport(message))
         case .reportResolver(let message): self = .reportResolver(try WatchedResolver(message))
         case .hideGuest(let message):
-            self = .hideGuest(GuestHiding(message, cluster: try Self.founded(cluster)))
+            self = .hideGuest(GuestHiding(message, cluster: try Self.requireCluster(cluster)))
         case .restoreState(let message): self = .restoreState(try Restoration(message))
         case .keepMarks(let message):
-            self = .keepMarks(provider: message.provider, try message.marks.map(KeptMark.init))
+            self = .keepMarks(provider: message.provider, try message.marks.map(StoredMark.init))
         case .forgetProvider(let message): self = .forgetProvider(message.provider)
         case .provisionRecord(let message): self = .provisionRecord(try RecordProvision(message))
         case .reserveAddress(let message):
             self = .reserveAddress(
                 try Reservation(message.reservation), acceptsOffer: message.takesOffer)
-        case .freeAddress(let message): self = .freeAddress(try ReservationEnd(message))
+        case .freeAddress(let message): self = .freeAddress(try ReservationRemoval(message))
         case .allocateAddress(let message): self = .allocate(try AllocationStep(message))
         case .stageBackup(let message): self = .stageBackup(BackupPart(message))
         case .restoreBackup(let message):
@@ -140,15 +141,17 @@ extension Command.Body {
         case .adopt(let message): self = .adopt(Adoption(message))
         case .turnClockBack: self = .turnClockBack
         case .changeNetwork(let message): self = .changeNetwork(try NetworkChange(message))
-        case .edit(let message): self = .edit(try Edit(message, cluster: try Self.founded(cluster)))
-        case .keyed(let message): self = .keyed(try KeyedChange(message))
+        case .edit(let message):
+            self = .edit(try Edit(message, cluster: try Self.requireCluster(cluster)))
+        case .keyed(let message): self = .keyed(try UpdateKeyChange(message))
         default: throw .unknownCommand
         }
     }
 
     /// Returns the cluster's id, which decoding guests needs. Throws if it is not founded yet.
-    private static func founded(_ cluster: ClusterID?) throws(ClusterStateError) -> ClusterID {
-        try FieldReading.valid(cluster, "guests before the cluster's id")
+    private static func requireCluster(_ cluster: ClusterID?) throws(ClusterStateError) -> ClusterID
+    {
+        try FieldReading.require(cluster, "guests before the cluster's id")
     }
 
     var message: MessageCommand.OneOf_Body {
@@ -207,7 +210,7 @@ extension Command.Body {
             .restoreBackup, .adopt,
             .turnClockBack, .changeNetwork, .edit, .keyed, .provisionRecord, .reserveAddress,
             .freeAddress:
-            return laterMessage
+            return remainingMessage
         }
     }
 
@@ -256,7 +259,7 @@ extension Command.Body {
     }
 
     /// Encodes the commands that `message` delegates here.
-    private var laterMessage: MessageCommand.OneOf_Body {
+    private var remainingMessage: MessageCommand.OneOf_Body {
         switch self {
         case .markGuestsPending(let server, let ids):
             return .oweGuests(

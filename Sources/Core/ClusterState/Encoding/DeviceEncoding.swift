@@ -9,7 +9,7 @@ extension Device {
             mac: try FieldReading.mac(message.mac, "device.mac"), isReply: message.isReply)
         firstSeconds = message.firstSeconds
         lastSeconds = message.lastSeconds
-        isBulk = message.isBulk
+        arrivedInBulk = message.isBulk
         if message.hasPort {
             port = Port(
                 vmid: message.port.vmid, interface: message.port.interface,
@@ -19,7 +19,7 @@ extension Device {
         conflict = Conflict(
             holderMAC: try FieldReading.mac(message.conflict.holderMac, "device.holder_mac"),
             seconds: message.conflict.seconds)
-        conflict?.isOver = message.conflict.isOver
+        conflict?.isResolved = message.conflict.isOver
         conflict?.isConfirmed = message.conflict.isConfirmed
     }
 
@@ -28,7 +28,7 @@ extension Device {
         message.address = address.description
         message.mac = mac.bits
         message.isReply = isReply
-        message.isBulk = isBulk
+        message.isBulk = arrivedInBulk
         message.firstSeconds = firstSeconds
         message.lastSeconds = lastSeconds
         if let port {
@@ -39,7 +39,7 @@ extension Device {
         if let conflict {
             message.conflict.holderMac = conflict.holderMAC.bits
             message.conflict.seconds = conflict.seconds
-            message.conflict.isOver = conflict.isOver
+            message.conflict.isOver = conflict.isResolved
             message.conflict.isConfirmed = conflict.isConfirmed
         }
         return message

@@ -48,7 +48,7 @@ extension ScopedAddress {
     }
 }
 
-extension OwnEntry {
+extension ManualEntry {
     init(_ message: MessageOwnEntry) throws(ClusterStateError) {
         self.init(
             try ScopedAddress(message.address),
@@ -120,11 +120,11 @@ extension Edit {
                 changes.append(
                     EntryEdit.Change(
                         from: change.hasFormer ? try ScopedAddress(change.former) : nil,
-                        to: change.hasNew ? try OwnEntry(change.new) : nil))
+                        to: change.hasNew ? try ManualEntry(change.new) : nil))
             }
             let claim = list.hasClaim ? try ClaimKey(list.claim) : nil
             var edit = EntryEdit(changes, replaces: message.replaces, claim: claim)
-            edit.expected = list.hasExpected ? list.expected : nil
+            edit.expectedChecksum = list.hasExpected ? list.expected : nil
             edit.records = try RecordSet.sets(list.records, "records")
             edit.networks = try list.networks.map(NetworkChange.init)
             self = .entries(edit)
@@ -152,7 +152,7 @@ extension Edit {
                 return message
             }
             if let claim = edit.claim { message.entries.claim = claim.message }
-            if let expected = edit.expected { message.entries.expected = expected }
+            if let expected = edit.expectedChecksum { message.entries.expected = expected }
             message.entries.records = edit.records.map(\.message)
             message.entries.networks = edit.networks.map(\.message)
             message.replaces = edit.replaces
@@ -194,8 +194,8 @@ extension EditStep {
         case .entry(let step):
             self = .entry(
                 try ScopedAddress(step.address),
-                from: step.hasFormer ? try OwnEntry(step.former) : nil,
-                to: step.hasNew ? try OwnEntry(step.new) : nil)
+                from: step.hasFormer ? try ManualEntry(step.former) : nil,
+                to: step.hasNew ? try ManualEntry(step.new) : nil)
         case .overrides(let step):
             self = .overrides(
                 GuestID(step.guest, cluster: cluster), from: try GuestOverrides(step.former),
@@ -212,8 +212,8 @@ extension EditStep {
             self = .rights(from: try UpdateKey(step.former), to: try UpdateKey(step.new))
         case .keyed(let step) where step.hasFormer:
             let new = step.hasNew ? try KeyedSet(step.new) : nil
-            self = .keyed(KeyedStep(try KeyedSet(step.former), to: new))
-        case .keyed(let step): self = .keyed(KeyedStep(try KeyedSet(step.new)).reversed)
+            self = .keyed(DynamicRecordStep(try KeyedSet(step.former), to: new))
+        case .keyed(let step): self = .keyed(DynamicRecordStep(try KeyedSet(step.new)).reversed)
         case nil: throw .unknownField(what: "a revision")
         }
     }
@@ -265,7 +265,7 @@ extension ReplicatedState {
 
     mutating func restore(_ message: MessageOwnEntries) throws(ClusterStateError) {
         for message in message.entries {
-            let entry = try OwnEntry(message)
+            let entry = try ManualEntry(message)
             entries.put(entry, at: entry.address)
         }
     }
@@ -283,7 +283,7 @@ extension ReplicatedState {
                     ? try ZoneChangeRecord(message.zoneChange, after: nil) : nil,
                 hostDomain: message.hasHostDomain
                     ? try FieldReading.name(message.hostDomain, "revision.host_domain") : nil,
-                laterRequest: message.hasLaterRequest ? message.laterRequest : nil))
+                laterIrreversibleRequest: message.hasLaterRequest ? message.laterRequest : nil))
     }
 }
 
@@ -298,10 +298,10 @@ extension Revision {
         message.request = request
         message.steps = steps.map(\.message)
         if let hostDomain { message.hostDomain = hostDomain.description }
-        if let laterRequest { message.laterRequest = laterRequest }
+        if let laterIrreversibleRequest { message.laterRequest = laterIrreversibleRequest }
         if let undoneOrder { message.undoneOrder = undoneOrder }
         if let zoneChange, case .zone(let apex)? = steps.first {
-            message.zoneChange = zoneChange.message(of: zoneChange.formers[...], for: apex)
+            message.zoneChange = zoneChange.message(of: zoneChange.formerSets[...], for: apex)
         }
         return message
     }

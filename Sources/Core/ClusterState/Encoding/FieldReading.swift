@@ -5,16 +5,17 @@ import Records
 /// Reads typed values from text fields. An error names the field whose value is not valid.
 enum FieldReading {
     /// Unwraps a parsed value. Throws an error that names the field if it is `nil`.
-    static func valid<Value>(_ value: Value?, _ field: String) throws(ClusterStateError) -> Value {
-        guard let value else { throw .meaningless(field: field) }
+    static func require<Value>(_ value: Value?, _ field: String) throws(ClusterStateError) -> Value
+    {
+        guard let value else { throw .invalidValue(field: field) }
         return value
     }
 
     /// The case of an enum that is stored as its number.
-    static func numbered<Value: RawRepresentable<UInt8>>(
+    static func enumCase<Value: RawRepresentable<UInt8>>(
         _ number: UInt32, _ field: String
     ) throws(ClusterStateError) -> Value {
-        try valid(UInt8(exactly: number).flatMap(Value.init(rawValue:)), field)
+        try require(UInt8(exactly: number).flatMap(Value.init(rawValue:)), field)
     }
 
     /// Reads each element of a repeated field.
@@ -26,31 +27,31 @@ enum FieldReading {
     }
 
     static func name(_ text: String, _ field: String) throws(ClusterStateError) -> DomainName {
-        try valid(DomainName(text), field)
+        try require(DomainName(text), field)
     }
 
     static func address(_ text: String, _ field: String) throws(ClusterStateError) -> IPAddress {
-        try valid(IPAddress(text), field)
+        try require(IPAddress(text), field)
     }
 
     static func network(_ text: String, _ field: String) throws(ClusterStateError) -> CIDR {
-        try valid(CIDR(text), field)
+        try require(CIDR(text), field)
     }
 
     static func interfaceAddress(
         _ text: String, _ field: String
     ) throws(ClusterStateError) -> InterfaceAddress {
-        try valid(InterfaceAddress(text), field)
+        try require(InterfaceAddress(text), field)
     }
 
     static func mac(_ bits: UInt64, _ field: String) throws(ClusterStateError) -> MACAddress {
-        try valid(MACAddress(bits: bits), field)
+        try require(MACAddress(bits: bits), field)
     }
 
     static func key(
         _ message: MessageRecordSetKey, _ field: String
     ) throws(ClusterStateError) -> RecordSetKey {
-        guard let type = UInt16(exactly: message.type) else { throw .meaningless(field: field) }
+        guard let type = UInt16(exactly: message.type) else { throw .invalidValue(field: field) }
         return RecordSetKey(
             owner: try name(message.owner, field), type: RecordType(rawValue: type))
     }
@@ -88,7 +89,7 @@ enum FieldReading {
     static func routingDomain(
         _ text: String, _ field: String
     ) throws(ClusterStateError) -> RoutingDomain {
-        text.isEmpty ? .global : try valid(RoutingDomain(text), field)
+        text.isEmpty ? .global : try require(RoutingDomain(text), field)
     }
 }
 

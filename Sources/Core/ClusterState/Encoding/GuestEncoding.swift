@@ -78,7 +78,7 @@ extension Guest.Kind {
         switch message {
         case .qemu: self = .qemu
         case .lxc: self = .lxc
-        case .unspecified, .UNRECOGNIZED: throw .meaningless(field: "guest.kind")
+        case .unspecified, .UNRECOGNIZED: throw .invalidValue(field: "guest.kind")
         }
     }
 
@@ -205,7 +205,7 @@ extension GuestAddress.Origin {
         case .host: self = .host
         case .neighbour: self = .neighbour
         case .heard: self = .heard
-        case .unspecified, .UNRECOGNIZED: throw .meaningless(field: "address.origin")
+        case .unspecified, .UNRECOGNIZED: throw .invalidValue(field: "address.origin")
         }
     }
 

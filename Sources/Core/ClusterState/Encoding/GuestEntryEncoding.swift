@@ -5,7 +5,7 @@ import Records
 extension GuestEntry {
     init(_ message: MessageGuestEntry, cluster: ClusterID) throws(ClusterStateError) {
         self.init(try Guest(message.guest, cluster: cluster))
-        set(guest, try GuestOverrides(message.overrides))
+        update(guest, try GuestOverrides(message.overrides))
         for held in message.names {
             nameStamps[try FieldReading.name(held.name, "held_name.name")] = Stamp(
                 order: held.order, seconds: held.sinceSeconds)
@@ -19,8 +19,8 @@ extension GuestEntry {
         derivedAtSeconds = message.derivedAtSeconds
         isHostNameTaken = message.isHostNameTaken
         isNamedByUpgrade = message.isNamedByUpgrade
-        cededLabels = Set(message.cededLabels)
-        if message.hasPast { past = try GuestPast(message.past) }
+        reassignedLabels = Set(message.cededLabels)
+        if message.hasPast { history = try GuestHistory(message.past) }
         if message.hasHiding {
             hiding = Hiding(
                 comment: message.hiding.comment, sinceSeconds: message.hiding.sinceSeconds)
@@ -38,8 +38,8 @@ extension GuestEntry {
         message.derivedAtSeconds = derivedAtSeconds
         message.isHostNameTaken = isHostNameTaken
         message.isNamedByUpgrade = isNamedByUpgrade
-        message.cededLabels = cededLabels.sorted()
-        if past != GuestPast() { message.past = past.message }
+        message.cededLabels = reassignedLabels.sorted()
+        if history != GuestHistory() { message.past = history.message }
         if let hiding {
             message.hiding.comment = hiding.comment
             message.hiding.sinceSeconds = hiding.sinceSeconds
@@ -48,7 +48,7 @@ extension GuestEntry {
     }
 
     /// The hash of the encoded entry.
-    var hashed: Digest128 { Digest128(hashing: Wire.encode(message)) }
+    var digest: Digest128 { Digest128(hashing: Wire.encode(message)) }
 }
 
 extension GuestEntry.Stamp {
@@ -88,43 +88,44 @@ extension ScopedAddress {
     }
 }
 
-extension GuestPast {
+extension GuestHistory {
     fileprivate init(_ message: MessageGuestEntry.Past) throws(ClusterStateError) {
-        returnsBySeconds = message.hasReturnsBySeconds ? message.returnsBySeconds : nil
+        restartDeadlineSeconds = message.hasReturnsBySeconds ? message.returnsBySeconds : nil
         if message.hasName {
-            name = Name(text: message.name.text, untilSeconds: message.name.untilSeconds)
+            formerName = FormerName(
+                text: message.name.text, untilSeconds: message.name.untilSeconds)
         }
         for held in message.names {
-            names[try FieldReading.name(held.name, "held_name.name")] = Held(
+            lostNames[try FieldReading.name(held.name, "held_name.name")] = RetainedStamp(
                 stamp: .init(order: held.order, seconds: held.sinceSeconds),
                 untilSeconds: held.untilSeconds)
         }
         for held in message.addresses {
-            addresses[try ScopedAddress(held)] = Held(
+            lostAddresses[try ScopedAddress(held)] = RetainedStamp(
                 stamp: .init(order: held.order, seconds: held.sinceSeconds),
                 untilSeconds: held.untilSeconds)
         }
-        for held in message.moved { moved[try ScopedAddress(held)] = held.untilSeconds }
-        for held in message.missing { missing[try ScopedAddress(held)] = held.untilSeconds }
+        for held in message.moved { floating[try ScopedAddress(held)] = held.untilSeconds }
+        for held in message.missing { keptAtIPAM[try ScopedAddress(held)] = held.untilSeconds }
         ipv4Losses = try IPv4Losses(message.ipv4Losses)
         startedSeconds = message.hasStartedSeconds ? message.startedSeconds : nil
     }
 
     fileprivate var message: MessageGuestEntry.Past {
         var message = MessageGuestEntry.Past()
-        if let returnsBySeconds { message.returnsBySeconds = returnsBySeconds }
-        if let name {
-            message.name.text = name.text
-            message.name.untilSeconds = name.untilSeconds
+        if let restartDeadlineSeconds { message.returnsBySeconds = restartDeadlineSeconds }
+        if let formerName {
+            message.name.text = formerName.text
+            message.name.untilSeconds = formerName.untilSeconds
         }
-        message.names = names.sorted { $0.key < $1.key }.map { name, held in
+        message.names = lostNames.sorted { $0.key < $1.key }.map { name, held in
             held.stamp.message(of: name, until: held.untilSeconds)
         }
-        message.addresses = addresses.sorted { $0.key < $1.key }.map { address, held in
+        message.addresses = lostAddresses.sorted { $0.key < $1.key }.map { address, held in
             held.stamp.message(of: address, until: held.untilSeconds)
         }
-        message.moved = Self.messages(of: moved)
-        message.missing = Self.messages(of: missing)
+        message.moved = Self.messages(of: floating)
+        message.missing = Self.messages(of: keptAtIPAM)
         if ipv4Losses != IPv4Losses() { message.ipv4Losses = ipv4Losses.message }
         if let startedSeconds { message.startedSeconds = startedSeconds }
         return message
@@ -144,7 +145,7 @@ extension IPv4Losses {
         for held in message.recent { recent[try ScopedAddress(held)] = held.untilSeconds }
         isIntended = message.isIntended
         guard message.hasLast else { return }
-        last = Last(
+        last = LastAddress(
             interface: message.last.interface,
             address: try FieldReading.address(message.last.address, "ipv4_losses.last.address"),
             untilSeconds: message.last.untilSeconds)
@@ -152,7 +153,7 @@ extension IPv4Losses {
 
     fileprivate var message: MessageGuestEntry.IPv4Losses {
         var message = MessageGuestEntry.IPv4Losses()
-        message.recent = GuestPast.messages(of: recent)
+        message.recent = GuestHistory.messages(of: recent)
         message.isIntended = isIntended
         if let last {
             message.last.interface = last.interface

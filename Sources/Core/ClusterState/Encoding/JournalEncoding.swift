@@ -9,20 +9,20 @@ extension ZoneJournal {
         _ message: MessageZoneJournal, after pieces: ZoneJournal?
     ) throws(ClusterStateError) {
         guard message.hasSerial == (pieces == nil) else {
-            throw .meaningless(field: "zone_journal.serial")
+            throw .invalidValue(field: "zone_journal.serial")
         }
         let start =
             pieces
             ?? ZoneJournal(
                 startingAt: SerialNumber(message.serial), authority: Array(message.authority))
-        guard var journal = start else { throw .meaningless(field: "zone_journal.authority") }
+        guard var journal = start else { throw .invalidValue(field: "zone_journal.authority") }
         // A serial need not be later than the one before: an import can take it round the circle.
         for step in message.steps {
             guard
                 let step = Step(
                     serial: SerialNumber(step.serial), authority: Array(step.authority),
                     removed: Array(step.removed), added: Array(step.added))
-            else { throw .meaningless(field: "zone_journal.steps") }
+            else { throw .invalidValue(field: "zone_journal.steps") }
             journal.append(step)
         }
         self = journal

@@ -15,7 +15,7 @@ extension NodeID {
 
 extension Member {
     init(_ message: MessageMember) throws(ClusterStateError) {
-        guard message.replica != 0 else { throw .meaningless(field: "member.replica") }
+        guard message.replica != 0 else { throw .invalidValue(field: "member.replica") }
         self.init(
             node: NodeID(message.node), replica: message.replica, name: message.name,
             kind: message.isWitness ? .witness : .full, addresses: message.addresses,
@@ -23,9 +23,9 @@ extension Member {
             joinedAtSeconds: message.joinedAtSeconds)
         isVoter = message.isVoter
         successor = message.hasSuccessor ? NodeID(message.successor) : nil
-        heardSeconds = message.heardSeconds
+        lastProposalSeconds = message.heardSeconds
         guard [0, Self.sealingKeyOctets].contains(message.sealingKey.count) else {
-            throw .meaningless(field: "member.sealing_key")
+            throw .invalidValue(field: "member.sealing_key")
         }
         sealingKey = Array(message.sealingKey)
         isUninstalled = message.isUninstalled
@@ -43,7 +43,7 @@ extension Member {
         message.level = level
         message.joinedAtSeconds = joinedAtSeconds
         if let successor { message.successor = successor.message }
-        message.heardSeconds = heardSeconds
+        message.heardSeconds = lastProposalSeconds
         message.sealingKey = FieldReading.bytes(sealingKey)
         message.isUninstalled = isUninstalled
         return message
@@ -96,14 +96,14 @@ extension PendingJoin {
     init(_ message: MessagePendingJoin) {
         self.init(
             request: JoinRequest(message.request), sinceSeconds: message.sinceSeconds,
-            heardSeconds: message.heardSeconds)
+            lastRequestSeconds: message.heardSeconds)
     }
 
     var message: MessagePendingJoin {
         var message = MessagePendingJoin()
         message.request = request.message
         message.sinceSeconds = sinceSeconds
-        message.heardSeconds = heardSeconds
+        message.heardSeconds = lastRequestSeconds
         return message
     }
 }

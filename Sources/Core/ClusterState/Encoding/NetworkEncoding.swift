@@ -40,7 +40,7 @@ extension Network {
 
 extension AddedNetwork {
     init(_ message: MessageAddedNetwork) throws(ClusterStateError) {
-        self.init(try Network(message.network), names: message.isUnnamed ? .leftOut : .unsaid)
+        self.init(try Network(message.network), names: message.isUnnamed ? .leftOut : .unspecified)
         if message.hasDomain {
             names = .inDomain(try FieldReading.name(message.domain, "added_network.domain"))
         }

@@ -38,7 +38,7 @@ extension ProposalLedger {
         self.init(incarnation: message.incarnation)
         lowestOpen = message.lowestOpen
         guard message.entries.count <= Self.windowSize else {
-            throw .meaningless(field: "proposal_ledger.entries")
+            throw .invalidValue(field: "proposal_ledger.entries")
         }
         for entry in message.entries {
             let outcomes = try entry.outcomes.map(Outcome.init)
@@ -74,7 +74,7 @@ extension Outcome {
             self = .admitted(
                 replacing: admission.hasReplaced ? NodeID(admission.replaced) : nil)
         case .dropped(let dropped): self = .dropped(reports: dropped.reports)
-        case nil: throw .meaningless(field: "outcome")
+        case nil: throw .invalidValue(field: "outcome")
         }
     }
 
@@ -99,13 +99,13 @@ extension Outcome {
 
 extension Refusal {
     fileprivate init(_ message: MessageOutcome.Refusal) throws(ClusterStateError) {
-        let reason = try FieldReading.valid(Reason(rawValue: message.reason), "refusal.reason")
+        let reason = try FieldReading.require(Reason(rawValue: message.reason), "refusal.reason")
         switch (reason, message.value) {
         case (_, nil): self = .restored(reason)
         case (.excluded, .excludedAddress(let text)?):
             self = .excluded(try FieldReading.address(text, "refusal.excluded_address"), use: nil)
         case (.inUse, .inUseByVmid(let vmid)?): self = .inUse(vmid: vmid)
-        default: throw .meaningless(field: "refusal.value")
+        default: throw .invalidValue(field: "refusal.value")
         }
     }
 

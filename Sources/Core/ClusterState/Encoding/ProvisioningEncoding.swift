@@ -28,7 +28,7 @@ extension Reservation {
             options: message.options.map { Option($0.name, $0.value) }, relatedMACs: Set(macs),
             requester: message.requester, sinceSeconds: message.sinceSeconds)
         guard pool.subnet.contains(address) else {
-            throw .meaningless(field: "reservation.address")
+            throw .invalidValue(field: "reservation.address")
         }
     }
 
@@ -50,7 +50,7 @@ extension Reservation {
     }
 }
 
-extension ReservationEnd {
+extension ReservationRemoval {
     init(_ message: MessageFreeAddress) throws(ClusterStateError) {
         let subject: Subject =
             message.hasAddress
@@ -113,7 +113,7 @@ extension EndedReservation {
 extension ReplicatedState {
     /// The records that were made for provisioned hosts, for a snapshot.
     var provisionedRecords: [SnapshotRecord] {
-        provisionNotes.sorted { $0.key < $1.key }.map { key, note in
+        provisionMetadata.sorted { $0.key < $1.key }.map { key, note in
             var message = MessageProvisionedRecords()
             message.key = key.message
             message.data = (zones.provisioned[key] ?? []).map(FieldReading.bytes)
@@ -136,10 +136,10 @@ extension ReplicatedState {
     ) throws(ClusterStateError) {
         let key = try FieldReading.key(message.key, "provisioned_records.key")
         let data = message.data.map { Array($0) }
-        guard provisionNotes[key] == nil, !data.isEmpty else {
-            throw .meaningless(field: "provisioned_records")
+        guard provisionMetadata[key] == nil, !data.isEmpty else {
+            throw .invalidValue(field: "provisioned_records")
         }
-        provisionNotes[key] = ProvisionNote(
+        provisionMetadata[key] = ProvisionMetadata(
             requester: message.requester,
             mac: message.hasMac
                 ? try FieldReading.mac(message.mac, "provisioned_records.mac") : nil,
@@ -151,7 +151,7 @@ extension ReplicatedState {
     mutating func restore(_ message: MessageReservation) throws(ClusterStateError) {
         let reservation = try Reservation(message)
         guard reservationTable.reservations[reservation.slot] == nil else {
-            throw .meaningless(field: "snapshot.reservations")
+            throw .invalidValue(field: "snapshot.reservations")
         }
         reservationTable.put(reservation)
     }

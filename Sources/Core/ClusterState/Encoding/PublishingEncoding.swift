@@ -82,7 +82,7 @@ extension ProviderZone {
         approvedAtSeconds = message.hasApprovedAtSeconds ? message.approvedAtSeconds : nil
         awaitsAddedNames = message.awaitsAddedNames
         isEmptied = message.isEmptied
-        recent = Brake.Window(message.recent)
+        brakeWindow = Brake.Window(message.recent)
     }
 
     fileprivate func message(for name: String) -> MessageProviderLedger.Zone {
@@ -91,7 +91,7 @@ extension ProviderZone {
         if let approvedAtSeconds { message.approvedAtSeconds = approvedAtSeconds }
         message.awaitsAddedNames = awaitsAddedNames
         message.isEmptied = isEmptied
-        message.recent = recent.messages
+        message.recent = brakeWindow.messages
         return message
     }
 }

@@ -5,7 +5,7 @@ extension WatchedResolver {
     init(_ message: MessageWatchedResolver) throws(ClusterStateError) {
         let endpoint = Endpoint(message.endpoint, defaultPort: 53)
         self.init(
-            try FieldReading.valid(endpoint, "resolver.endpoint"),
+            try FieldReading.require(endpoint, "resolver.endpoint"),
             zones: Set(try FieldReading.names(message.zones, "resolver.zones")))
     }
 

@@ -75,7 +75,7 @@ extension SDNEntry {
             try FieldReading.address(message.address, "change_sdn.address"), zone: message.zone,
             mac: message.mac == 0 ? nil : try FieldReading.mac(message.mac, "change_sdn.mac"),
             vmid: message.vmid, hostName: message.hostName)
-        self = try FieldReading.valid(entry, "change_sdn.zone")
+        self = try FieldReading.require(entry, "change_sdn.zone")
     }
 
     fileprivate var message: MessageChangeSDN.Entry {

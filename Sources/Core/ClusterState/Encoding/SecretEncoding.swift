@@ -26,14 +26,14 @@ extension SecretOffer {
     }
 }
 
-extension KeptSecret {
+extension StoredSecret {
     init(_ message: MessageSecret) throws(ClusterStateError) {
         self.init(id: message.id, madeAtSeconds: message.madeAtSeconds)
         isStale = message.isStale
         for copy in message.copies.map(SecretCopy.init) {
             guard copy.box.count == SecretCopy.boxOctets,
                 copy.sealingKey.count == Member.sealingKeyOctets, copies[copy.node] == nil
-            else { throw .meaningless(field: "secret.copies") }
+            else { throw .invalidValue(field: "secret.copies") }
             copies[copy.node] = copy
         }
     }

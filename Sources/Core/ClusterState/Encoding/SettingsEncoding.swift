@@ -103,7 +103,7 @@ extension SelectionRules.Translation {
     init(_ message: MessageSettings.Translation) throws(ClusterStateError) {
         let seen = try FieldReading.network(message.seen, "translation.seen")
         let published = try FieldReading.network(message.published, "translation.published")
-        self = try FieldReading.valid(
+        self = try FieldReading.require(
             Self(seen: seen, published: published), "settings.translations")
     }
 
@@ -126,7 +126,7 @@ extension NamingPolicy.Mapping {
         trustedPools = Set(message.trustedPools)
         trustedTags = Set(message.trustedTags)
         for service in message.services {
-            services.insert(try FieldReading.valid(HostLabel(service), "mapping.services"))
+            services.insert(try FieldReading.require(HostLabel(service), "mapping.services"))
         }
         for record in message.serviceRecords {
             let network = try FieldReading.network(record.network, "mapping.service_records")
@@ -224,7 +224,7 @@ extension ZoneSettings.Mailbox {
         self =
             fieldText.hasSuffix(".")
             ? .name(try FieldReading.name(fieldText, "settings.contact"))
-            : .inEachZone(try FieldReading.valid(HostLabel(fieldText), "settings.contact"))
+            : .inEachZone(try FieldReading.require(HostLabel(fieldText), "settings.contact"))
     }
 }
 
@@ -234,7 +234,7 @@ extension ReverseZone {
         let zone = ReverseZone(
             classless: try FieldReading.name(message.apex, field),
             of: try FieldReading.network(message.network, field))
-        self = try FieldReading.valid(zone, field)
+        self = try FieldReading.require(zone, field)
     }
 
     fileprivate var message: MessageSettings.ClasslessZone {

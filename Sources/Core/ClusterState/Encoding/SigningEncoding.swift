@@ -4,7 +4,7 @@ import Records
 import SwiftProtobuf
 import Zones
 
-extension SigningOrder {
+extension SigningRequest {
     init(_ message: MessageSignZone) throws(ClusterStateError) {
         self.init(
             try FieldReading.name(message.apex, "sign_zone.apex"),
@@ -25,8 +25,8 @@ extension SigningOrder {
 extension SigningPolicy {
     init(_ message: MessageSigningPolicy) throws(ClusterStateError) {
         self.init(
-            algorithm: try FieldReading.numbered(message.algorithm, "signing_policy"),
-            denial: try FieldReading.numbered(message.denial, "signing_policy"),
+            algorithm: try FieldReading.enumCase(message.algorithm, "signing_policy"),
+            denial: try FieldReading.enumCase(message.denial, "signing_policy"),
             usesSeparateKeys: message.usesSeparateKeys)
         keyTTLSeconds = message.keyTtlSeconds
         signatureSeconds = message.signatureSeconds
@@ -56,12 +56,12 @@ extension SigningPolicy {
 extension ZoneKey {
     fileprivate init(_ message: MessageZoneKey) throws(ClusterStateError) {
         self.init(
-            tag: try FieldReading.valid(UInt16(exactly: message.tag), "zone_key"),
-            role: try FieldReading.numbered(message.role, "zone_key"),
-            algorithm: try FieldReading.numbered(message.algorithm, "zone_key"),
+            tag: try FieldReading.require(UInt16(exactly: message.tag), "zone_key"),
+            role: try FieldReading.enumCase(message.role, "zone_key"),
+            algorithm: try FieldReading.enumCase(message.algorithm, "zone_key"),
             publicKey: Array(message.publicKey), sealedPrivateKey: Array(message.sealedPrivateKey),
             createdSeconds: message.createdSeconds,
-            stage: try FieldReading.numbered(message.stage, "zone_key"))
+            stage: try FieldReading.enumCase(message.stage, "zone_key"))
         stageSinceSeconds = message.stageSinceSeconds
         parentSinceSeconds = message.parentSinceSeconds
     }
@@ -86,7 +86,7 @@ extension RecordSet {
     init(signed message: MessageSignedSet, _ field: String) throws(ClusterStateError) {
         let set = try RecordSet(message.set, field, mayBeAuthority: true)
         guard message.signatures.allSatisfy({ $0.count <= Self.dataLimitOctets }) else {
-            throw .meaningless(field: field)
+            throw .invalidValue(field: field)
         }
         self = set.signed(with: message.signatures.map { Array($0) })
     }
@@ -166,7 +166,7 @@ extension CacheHorizon {
     {
         var tags = Tags()
         for tag in entry.tags {
-            tags.insert(try FieldReading.valid(UInt16(exactly: tag), "cache_horizon"))
+            tags.insert(try FieldReading.require(UInt16(exactly: tag), "cache_horizon"))
         }
         return tags
     }

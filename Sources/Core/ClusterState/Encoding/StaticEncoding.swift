@@ -11,7 +11,7 @@ extension RecordSet {
         guard !message.data.isEmpty, mayBeAuthority || key.type != .soa,
             message.ttlSeconds <= 1 << 31 - 1,
             message.data.allSatisfy({ $0.count <= Self.dataLimitOctets })
-        else { throw .meaningless(field: field) }
+        else { throw .invalidValue(field: field) }
         self.init(
             owner: key.owner, type: key.type, ttlSeconds: message.ttlSeconds,
             data: message.data.map { Array($0) })
@@ -38,7 +38,7 @@ extension RecordEdit {
             try message.changes.map(Change.init), takesNames: message.takesNames,
             in: message.hasZone ? try FieldReading.name(message.zone, "edit_records.zone") : nil,
             isImport: message.isImport)
-        keyed = try message.keyed.map(KeyedRemoval.init)
+        keyed = try message.keyed.map(DynamicRecordRemoval.init)
     }
 
     var message: MessageEditRecords {
@@ -86,7 +86,7 @@ extension StaticZone {
         }
         let times = message.times
         guard !times.hasTtl || times.ttl <= 1 << 31 - 1 else {
-            throw .meaningless(field: "static_zone.times.ttl")
+            throw .invalidValue(field: "static_zone.times.ttl")
         }
         self.init(
             primary: try name(message.primary, message.hasPrimary),
@@ -158,7 +158,7 @@ extension ZoneRemoval {
     }
 }
 
-extension ZoneReversal {
+extension ZoneUndo {
     init(_ message: MessageReverseZone) throws(ClusterStateError) {
         self.init(
             try FieldReading.name(message.apex, "reverse_zone.apex"),

@@ -32,7 +32,7 @@ extension [ClosedRange<UInt16>] {
         for range in messages {
             guard let first = UInt16(exactly: range.first), let last = UInt16(exactly: range.last),
                 first <= last
-            else { throw .meaningless(field: field) }
+            else { throw .invalidValue(field: field) }
             append(first...last)
         }
     }
@@ -55,7 +55,7 @@ extension HostLinks {
         routers = try FieldReading.addresses(message.routers, "host_links.routers")
         furtherAddresses = try FieldReading.addresses(
             message.furtherAddresses, "host_links.further_addresses")
-        hearing = try FieldReading.valid(Hearing(rawValue: message.hearing), "host_links.hearing")
+        hearing = try FieldReading.require(Hearing(rawValue: message.hearing), "host_links.hearing")
         for prefix in message.prefixes {
             let link = LinkPrefix.Link(bridge: prefix.bridge, vlan: VLANID(Int(prefix.vlan)))
             prefixes[link, default: []].append(try LinkPrefix(prefix))
@@ -79,7 +79,7 @@ extension HostLinks {
 
 extension LinkPrefix {
     fileprivate init(_ message: MessageLinkPrefix) throws(ClusterStateError) {
-        let status: Status = try FieldReading.numbered(message.status, "link_prefix.status")
+        let status: Status = try FieldReading.enumCase(message.status, "link_prefix.status")
         self.init(
             try FieldReading.network(message.prefix, "link_prefix.prefix"),
             router: try FieldReading.address(message.router, "link_prefix.router"), status: status)
@@ -107,10 +107,10 @@ extension HostLink {
         case .vlanBridge: kind = .bridge(hasVLANs: true)
         case .bond: kind = .bond
         case .vlan:
-            kind = .vlan(try FieldReading.valid(VLANID(Int(message.number)), "host_links.number"))
+            kind = .vlan(try FieldReading.require(VLANID(Int(message.number)), "host_links.number"))
         case .vxlan: kind = .vxlan(network: message.number)
         case .other: kind = .other
-        case .unspecified, .UNRECOGNIZED: throw .meaningless(field: "host_links.kind")
+        case .unspecified, .UNRECOGNIZED: throw .invalidValue(field: "host_links.kind")
         }
         self.init(
             name: message.name, kind: kind, master: message.hasMaster ? message.master : nil,
@@ -149,7 +149,7 @@ extension HostLink {
 extension LinkForwarding {
     fileprivate init(_ message: MessageHostLinks.Forwarding) throws(ClusterStateError) {
         self.init()
-        role = try FieldReading.numbered(message.role, "forwarding.role")
+        role = try FieldReading.enumCase(message.role, "forwarding.role")
         isService = message.isService
         if message.hasVlans { vlans = try PortVLANs(message.vlans) }
         if message.hasSwitchVlans { switchVLANs = try PortVLANs(message.switchVlans) }
@@ -170,10 +170,10 @@ extension PortVLANs {
         let runs = try message.runs.map { run throws(ClusterStateError) in
             guard let first = UInt16(exactly: run.first), let last = UInt16(exactly: run.last),
                 first <= last
-            else { throw .meaningless(field: "port_vlans.runs") }
+            else { throw .invalidValue(field: "port_vlans.runs") }
             return Run(ids: first...last, isUntagged: run.isUntagged)
         }
-        let native = try FieldReading.valid(UInt16(exactly: message.native), "port_vlans.native")
+        let native = try FieldReading.require(UInt16(exactly: message.native), "port_vlans.native")
         self.init(native: message.hasNative ? native : nil, runs: runs, isTunnel: message.isTunnel)
     }
 

@@ -36,7 +36,7 @@ extension ZoneLineage {
     fileprivate init(_ message: MessageZoneLineage) {
         self.init(
             continued: message.continued.map {
-                Serials(first: $0.hasFirst ? SerialNumber($0.first) : nil, last: .init($0.last))
+                SerialRange(first: $0.hasFirst ? SerialNumber($0.first) : nil, last: .init($0.last))
             })
         first = message.hasFirst ? SerialNumber(message.first) : nil
         transferred = message.hasTransferred ? SerialNumber(message.transferred) : nil

@@ -15,7 +15,7 @@ extension UpdateKey {
         networks = try FieldReading.networks(message.networks, "update_key.networks")
         for number in message.types {
             let type = Self.possibleTypes.first { UInt64($0.rawValue) == number }
-            types.append(try FieldReading.valid(type, "update_key.types"))
+            types.append(try FieldReading.require(type, "update_key.types"))
         }
     }
 
@@ -40,7 +40,7 @@ extension ZoneUpdate {
         for step in message.steps {
             guard let kind = Kind(rawValue: step.kind), step.ttlSeconds < 1 << 31,
                 step.data.count <= RecordSet.dataLimitOctets
-            else { throw .meaningless(field: "update.steps") }
+            else { throw .invalidValue(field: "update.steps") }
             steps.append(
                 Step(
                     kind, try FieldReading.key(step.key, "update.steps.key"),
@@ -67,7 +67,7 @@ extension ZoneUpdate {
     }
 }
 
-extension KeyedChange {
+extension UpdateKeyChange {
     init(_ message: MessageKeyedChange) throws(ClusterStateError) {
         switch message.change {
         case .add(let key): self = .add(try UpdateKey(key))
@@ -106,7 +106,7 @@ extension KeyedChange {
     }
 }
 
-extension KeyedRemoval {
+extension DynamicRecordRemoval {
     init(_ message: MessageKeyedRemoval) throws(ClusterStateError) {
         self.init(keyName: message.keyName)
         names = Set(try FieldReading.names(message.names, "keyed.names"))

@@ -23,7 +23,7 @@ extension ProviderView {
     }
 }
 
-extension KeptMark {
+extension StoredMark {
     init(_ message: MessageKeptMark) throws(ClusterStateError) {
         self.init(try FieldReading.key(message.key, "marks.key"), text: message.text)
     }
@@ -45,7 +45,7 @@ extension ReplicatedState {
                     var message = MessageProviderMarks()
                     message.provider = name
                     message.isFormer = isFormer
-                    message.marks = batch.map { KeptMark($0, text: $1).message }
+                    message.marks = batch.map { StoredMark($0, text: $1).message }
                     return .providerMarks(message)
                 }
             }
@@ -56,9 +56,9 @@ extension ReplicatedState {
     mutating func restore(_ message: MessageProviderMarks) throws(ClusterStateError) {
         let known = message.isFormer ? formerProviders : providers
         guard known[message.provider] != nil else {
-            throw .meaningless(field: "provider_marks.provider")
+            throw .invalidValue(field: "provider_marks.provider")
         }
-        for mark in try message.marks.map(KeptMark.init) {
+        for mark in try message.marks.map(StoredMark.init) {
             if message.isFormer {
                 formerProviders[message.provider]?.marks[mark.key] = mark.text
             } else {

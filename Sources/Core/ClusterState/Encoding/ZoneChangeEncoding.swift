@@ -12,18 +12,19 @@ extension ZoneChangeRecord {
     ) throws(ClusterStateError) {
         self.init(
             formerZone: message.hasFormerZone ? try StaticZone(message.formerZone) : nil,
-            presentZone: message.hasPresentZone ? try StaticZone(message.presentZone) : nil,
-            formers: earlier?.formers ?? [], version: message.version, seconds: message.seconds,
+            newZone: message.hasPresentZone ? try StaticZone(message.presentZone) : nil,
+            formerSets: earlier?.formerSets ?? [], version: message.version,
+            seconds: message.seconds,
             isUndo: message.isUndo)
-        for message in message.formers { formers.append(try Former(message)) }
+        for message in message.formers { formerSets.append(try FormerSet(message)) }
         leases = earlier?.leases ?? []
         for step in message.leases { leases.append(try EditStep(step, cluster: nil)) }
-        followed = earlier?.followed ?? []
-        for step in message.followed { followed.append(try EditStep(step, cluster: nil)) }
+        sideEffects = earlier?.sideEffects ?? []
+        for step in message.followed { sideEffects.append(try EditStep(step, cluster: nil)) }
     }
 
     func message(
-        of formers: ArraySlice<Former>, for apex: DomainName
+        of formers: ArraySlice<FormerSet>, for apex: DomainName
     ) -> MessageZoneChangeRecord {
         var message = MessageZoneChangeRecord()
         message.apex = apex.description
@@ -31,23 +32,23 @@ extension ZoneChangeRecord {
         message.seconds = seconds
         message.isUndo = isUndo
         if let formerZone { message.formerZone = formerZone.message(for: apex) }
-        if let presentZone { message.presentZone = presentZone.message(for: apex) }
+        if let newZone { message.presentZone = newZone.message(for: apex) }
         message.formers = formers.map(\.message)
         if formers.startIndex == 0 {
             message.leases = leases.map(\.message)
-            message.followed = followed.map(\.message)
+            message.followed = sideEffects.map(\.message)
         }
         return message
     }
 }
 
-extension ZoneChangeRecord.Former {
+extension ZoneChangeRecord.FormerSet {
     fileprivate init(_ message: MessageZoneChangeRecord.Former) throws(ClusterStateError) {
         let field = "zone_change.formers"
         self.init(
             key: try FieldReading.key(message.set.key, field),
             set: message.set.data.isEmpty ? nil : try RecordSet(message.set, field),
-            comment: message.comment, isGone: message.isGone)
+            comment: message.comment, wasRemoved: message.isGone)
     }
 
     fileprivate var message: MessageZoneChangeRecord.Former {
@@ -55,7 +56,7 @@ extension ZoneChangeRecord.Former {
         message.set.key = key.message
         if let set { message.set = set.message }
         message.comment = comment
-        message.isGone = isGone
+        message.isGone = wasRemoved
         return message
     }
 }

@@ -27,7 +27,7 @@ package struct GuestEntry: Hashable, Sendable {
         case guest(Guest)
     }
 
-    /// The guest with the operator's overrides applied. `set` replaces it.
+    /// The guest with the operator's overrides applied. `update` replaces it.
     package internal(set) var guest: Guest
     /// The guest before overrides; `nil` if the operator has set none.
     private var original: Original?
@@ -51,14 +51,14 @@ package struct GuestEntry: Hashable, Sendable {
     package var isNamedByUpgrade = false
     /// The first labels of the guest's names that the operator has reassigned to something else.
     /// They are stored without the domain, so that they survive a domain change.
-    package var cededLabels: Set<String> = []
+    package var reassignedLabels: Set<String> = []
     /// The guest's recent history, such as its former names and addresses.
-    var past = GuestPast()
+    var history = GuestHistory()
     /// When the guest stopped; `nil` if it runs, or if that was more than a restart's time ago.
-    package var recentStopSeconds: UInt64? { past.stoppedSeconds }
+    package var recentStopSeconds: UInt64? { history.stoppedSeconds }
     /// When the guest's claims must be derived again even without a new report. This is not stored
     /// in snapshots.
-    var reviewAtSeconds: UInt64?
+    var recheckAtSeconds: UInt64?
 
     init(_ guest: Guest) {
         self.guest = guest
@@ -70,13 +70,13 @@ package struct GuestEntry: Hashable, Sendable {
         return reported
     }
 
-    mutating func set(_ reported: Guest, _ overrides: GuestOverrides) {
+    mutating func update(_ reported: Guest, _ overrides: GuestOverrides) {
         original = overrides.isEmpty ? nil : .guest(reported)
         guest = overrides.isEmpty ? reported : reported.applying(overrides)
     }
 
     /// How long a guest of a restored backup may take to come back.
-    static let awaitedSeconds: UInt64 = 30 * 86_400
+    static let restoreWaitSeconds: UInt64 = 30 * 86_400
 
     /// Whether the guest is from a restored backup, and Proxmox does not have it yet.
     package var isMissing: Bool { goneAtSeconds != nil && awaitedUntilSeconds != nil }
@@ -98,20 +98,20 @@ package struct GuestEntry: Hashable, Sendable {
     /// The addresses on its interfaces, as the guest has them and not as they are published.
     package var usedAddresses: Set<ScopedAddress> { addresses { $0.address.address } }
 
-    /// Maps the addresses on the guest's NICs with `pick`, and scopes each non-nil result to its
-    /// NIC's routing domain.
-    func addresses(_ pick: (GuestAddress) -> IPAddress?) -> Set<ScopedAddress> {
+    /// Maps the addresses on the guest's NICs with `transform`, and scopes each non-nil result to
+    /// its NIC's routing domain.
+    func addresses(_ transform: (GuestAddress) -> IPAddress?) -> Set<ScopedAddress> {
         guest.interfaces.reduce(into: []) { addresses, interface in
             for found in interface.addresses {
-                guard let address = pick(found) else { continue }
+                guard let address = transform(found) else { continue }
                 addresses.insert(ScopedAddress(address, in: interface.routingDomain))
             }
         }
     }
 
     /// The guest, with its last known name filled in while reports briefly lack one.
-    private var named: Guest {
-        guard guest.name == nil, let name = past.name else { return guest }
+    private var guestWithLastName: Guest {
+        guard guest.name == nil, let name = history.formerName else { return guest }
         var named = guest
         named.name = name.text
         return named
@@ -121,16 +121,17 @@ package struct GuestEntry: Hashable, Sendable {
     /// running.
     var presence: Presence {
         if goneAtSeconds != nil { return .gone }
-        return guest.runState == .running || past.returnsBySeconds != nil ? .running : .stopped
+        return guest.runState == .running || history.restartDeadlineSeconds != nil
+            ? .running : .stopped
     }
 
     /// What the guest claims, before the claims of other guests are considered.
     func publication(under policy: NamingPolicy, _ rules: DerivationRules) -> Publication {
         if let hiding { return Publication(hidden: hiding.comment) }
         return Naming.publication(
-            of: named, under: policy, by: rules, nowSeconds: derivedAtSeconds,
+            of: guestWithLastName, under: policy, by: rules, nowSeconds: derivedAtSeconds,
             firstSeen: { addressStamps[$0]?.seconds ?? derivedAtSeconds },
-            hasMoved: { past.moved[$0] != nil }, isHostNameTaken: isHostNameTaken)
+            hasMoved: { history.floating[$0] != nil }, isHostNameTaken: isHostNameTaken)
     }
 
     /// Decides which of the guest's addresses may be published, ignoring conflicts with others.
@@ -140,29 +141,30 @@ package struct GuestEntry: Hashable, Sendable {
 
     func selection(under policy: NamingPolicy) -> AddressSelection {
         AddressSelection(
-            of: named, under: policy, nowSeconds: derivedAtSeconds,
+            of: guestWithLastName, under: policy, nowSeconds: derivedAtSeconds,
             firstSeen: { addressStamps[$0]?.seconds ?? derivedAtSeconds },
-            hasMoved: { past.moved[$0] != nil })
+            hasMoved: { history.floating[$0] != nil })
     }
 
     /// Derives the guest's claims, each stamped with when the guest got its name and address. Also
     /// updates the stored stamps and the time of the next review.
-    mutating func derive(
+    mutating func deriveClaims(
         under policy: NamingPolicy, _ rules: DerivationRules, nowSeconds: UInt64,
         order: UInt64
     ) -> [StampedClaim] {
         derivedAtSeconds = nowSeconds
-        reviewMoves(under: policy, atSeconds: nowSeconds)
-        past.expire(for: guest, atSeconds: nowSeconds)
+        refreshFloatingAddresses(under: policy, atSeconds: nowSeconds)
+        history.expire(for: guest, atSeconds: nowSeconds)
         let new = Stamp(order: order, seconds: nowSeconds)
-        addressStamps = stamps(
-            of: publishedAddresses(under: policy), before: addressStamps, past: \.addresses,
+        addressStamps = updatedStamps(
+            of: publishedAddresses(under: policy), before: addressStamps, past: \.lostAddresses,
             new: new, kind: \.address.bitWidth)
         let publication = publication(under: policy, rules)
-        reviewAtSeconds =
-            [publication.reviewAtSeconds, past.nextSeconds].compactMap(\.self).min()
-        nameStamps = stamps(
-            of: Set(publication.claims.map(\.name)), before: nameStamps, past: \.names, new: new,
+        recheckAtSeconds =
+            [publication.reviewAtSeconds, history.nextExpirySeconds].compactMap(\.self).min()
+        nameStamps = updatedStamps(
+            of: Set(publication.claims.map(\.name)), before: nameStamps, past: \.lostNames,
+            new: new,
             kind: { _ in 0 })
         let presence = presence
         return publication.claims.map { claim in
@@ -174,13 +176,13 @@ package struct GuestEntry: Hashable, Sendable {
     }
 
     /// The stamps of names or addresses that the guest has now.
-    private mutating func stamps<Key: Hashable & Comparable>(
+    private mutating func updatedStamps<Key: Hashable & Comparable>(
         of keys: Set<Key>, before: [Key: Stamp],
-        past: WritableKeyPath<GuestPast, [Key: GuestPast.Held]>, new: Stamp,
+        past: WritableKeyPath<GuestHistory, [Key: GuestHistory.RetainedStamp]>, new: Stamp,
         kind: (Key) -> Int
     ) -> [Key: Stamp] {
-        GuestPast.stamps(
-            of: keys, before: before, past: &self.past[keyPath: past], new: new, kind: kind)
+        GuestHistory.updatedStamps(
+            of: keys, before: before, past: &self.history[keyPath: past], new: new, kind: kind)
     }
 
     /// The addresses on its interfaces, as they are published.

@@ -27,7 +27,7 @@ extension ReplicatedState {
             ? GuestEntry.Hiding(
                 comment: hiding.comment.cut(toOctets: StaticNote.commentLimitOctets),
                 sinceSeconds: entry.hiding?.sinceSeconds ?? clockSeconds) : nil
-        derive(entry, atSeconds: clockSeconds)
+        deriveClaims(entry, atSeconds: clockSeconds)
         zones.followOperator()
         markPendingForIPAM([hiding.guest])
         return .done

@@ -3,7 +3,7 @@ import Inventory
 /// The IPv4 addresses that a guest has lost.
 struct IPv4Losses: Hashable, Sendable {
     /// The last address of a guest that has none now.
-    struct Last: Hashable, Sendable {
+    struct LastAddress: Hashable, Sendable {
         /// The key of the NIC that had it.
         let interface: String
         let address: IPAddress
@@ -11,13 +11,13 @@ struct IPv4Losses: Hashable, Sendable {
     }
 
     /// How long after a loss a host may still report a frame that was sent before it.
-    private static let hearingDelaySeconds: UInt64 = 10
+    private static let reportDelaySeconds: UInt64 = 10
     /// How long the last address is remembered: a week.
-    private static let lastSeconds: UInt64 = 7 * 86_400
+    private static let retentionSeconds: UInt64 = 7 * 86_400
 
     /// The addresses that it has just lost, and until when a frame from them proves nothing.
     var recent: [ScopedAddress: UInt64] = [:]
-    var last: Last?
+    var last: LastAddress?
     /// Whether IPv4 was removed from the guest's configuration, with no new address since.
     var isIntended = false
 
@@ -28,8 +28,8 @@ struct IPv4Losses: Hashable, Sendable {
         let after = guest.nicsByIPv4Address
         let lost = before.filter { after[$0.key] == nil }.sorted { $0.key < $1.key }
         expire(atSeconds: now)
-        for (address, _) in lost.prefix(max(0, GuestPast.countLimit - recent.count)) {
-            recent[address] = now.adding(Self.hearingDelaySeconds)
+        for (address, _) in lost.prefix(max(0, GuestHistory.countLimit - recent.count)) {
+            recent[address] = now.adding(Self.reportDelaySeconds)
         }
         if guest.isConfiguredForIPv4 || after.keys.contains(where: { before[$0] == nil }) {
             isIntended = false
@@ -39,9 +39,9 @@ struct IPv4Losses: Hashable, Sendable {
         if isIntended || !after.isEmpty {
             last = nil
         } else if let (address, key) = lost.first {
-            last = Last(
+            last = LastAddress(
                 interface: key, address: address.address,
-                untilSeconds: now.adding(Self.lastSeconds))
+                untilSeconds: now.adding(Self.retentionSeconds))
         }
     }
 
@@ -52,9 +52,9 @@ struct IPv4Losses: Hashable, Sendable {
 
     /// Shortens every expiry to at most its full duration from `now`, after the clock is set back.
     mutating func turnClockBack(to now: UInt64) {
-        recent = recent.mapValues { min($0, now.adding(Self.hearingDelaySeconds)) }
+        recent = recent.mapValues { min($0, now.adding(Self.reportDelaySeconds)) }
         if let until = last?.untilSeconds {
-            last?.untilSeconds = min(until, now.adding(Self.lastSeconds))
+            last?.untilSeconds = min(until, now.adding(Self.retentionSeconds))
         }
     }
 }

@@ -40,7 +40,7 @@ package enum MissingIPv4: Hashable, Sendable {
             self = .noAddress(on: lacking)
             return
         }
-        guard let last = entry.past.ipv4Losses.last,
+        guard let last = entry.history.ipv4Losses.last,
             let nic = entry.guest.interfaces.first(where: { $0.key == last.interface }),
             !nic.isLinkDown
         else { return nil }

@@ -56,14 +56,14 @@ extension OrphanedAliases {
 }
 
 extension [OrphanedAliases] {
-    mutating func remember(_ orphans: OrphanedAliases?) {
+    mutating func record(_ orphans: OrphanedAliases?) {
         if let orphans { self = suffix(OrphanedAliases.limit - 1) + [orphans] }
     }
 
     /// Forgets the aliases that a guest has taken over.
-    mutating func forget(takenBy entry: GuestEntry) {
+    mutating func removeAliases(takenBy entry: GuestEntry) {
         guard !isEmpty, entry.goneAtSeconds == nil, entry.nameStamps.count > 1 else { return }
-        for place in indices { self[place].aliases.removeAll { entry.nameStamps[$0] != nil } }
+        for index in indices { self[index].aliases.removeAll { entry.nameStamps[$0] != nil } }
         removeAll(where: \.aliases.isEmpty)
     }
 }

@@ -28,7 +28,7 @@ extension ReplicatedState {
             var gone = entry
             gone.goneAtSeconds = clockSeconds
             // Other guests that claim its names and addresses get them now.
-            derive(gone, atSeconds: clockSeconds)
+            deriveClaims(gone, atSeconds: clockSeconds)
         }
         return dropped == 0 ? .done : .dropped(reports: dropped)
     }
@@ -41,8 +41,8 @@ extension ReplicatedState {
         let others = members.values.filter { member in
             member.kind == .full && member.successor == nil && member.node != node
         }
-        let silenced = Set(others.map(\.name)).subtracting(covered)
-        return { !silenced.contains($0) }
+        let forbidden = Set(others.map(\.name)).subtracting(covered)
+        return { !forbidden.contains($0) }
     }
 
     /// Stores one report.
@@ -55,7 +55,7 @@ extension ReplicatedState {
         if let former = before?.guest.id, former != id {
             remove(former)
         }
-        idsByNumber[id.vmid] = id
+        idsByVMID[id.vmid] = id
         var entry = guests[id] ?? GuestEntry(Guest(id: id, kind: report.guest.kind, node: ""))
         // The operator's overrides survive a restore, but are dropped if the guest was destroyed.
         let isRestored =
@@ -65,113 +65,117 @@ extension ReplicatedState {
         if !isSameGuest { orphanAliases(of: id) }
         if isRestored, let before {
             entry.hiding = before.hiding
-            entry.cededLabels = before.cededLabels
+            entry.reassignedLabels = before.reassignedLabels
         }
         for key in muted where isSameGuest || before == nil { mutes[key] = true }
         let former = entry.guest
-        let used = awaitsAddresses ? entry.usedAddresses : []
+        let used = hasIPAMServers ? entry.usedAddresses : []
         let reported = entry.reported.updated(by: report, under: rules)
-        entry.past.ipv4Losses.recordChange(
+        entry.history.ipv4Losses.recordChange(
             reported, after: entry.reported, atSeconds: clockSeconds)
-        entry.set(reported, overrides)
+        entry.update(reported, overrides)
         entry.goneAtSeconds = nil
         entry.awaitedUntilSeconds = nil
         if former.stoppedAtSeconds == nil, let stop = entry.guest.stoppedAtSeconds {
-            for address in entry.usedAddresses { devices.forget(at: address, before: stop) }
+            for address in entry.usedAddresses { devices.remove(at: address, before: stop) }
         }
         if rules.replay.keepsSightings {
-            entry.past.recordStart(of: entry.guest, after: former, atSeconds: clockSeconds)
-            keepSightings(ofNICsIn: former, thatLeave: entry.guest)
+            entry.history.recordStart(of: entry.guest, after: former, atSeconds: clockSeconds)
+            assignSightings(ofNICsIn: former, removedFrom: entry.guest)
         }
-        entry.past.recordChange(entry.guest, after: former, atSeconds: clockSeconds)
-        if awaitsAddresses {
-            entry.past.recordAddresses(
+        entry.history.recordChange(entry.guest, after: former, atSeconds: clockSeconds)
+        if hasIPAMServers {
+            entry.history.recordAddresses(
                 entry.usedAddresses, after: used,
                 untilSeconds: clockSeconds.adding(settings.graceSeconds))
         }
         if former.hasBeenObserved {
-            recordArrivals(at: &entry)
-            recordSharedArrivals(at: &entry)
+            markGainedFloatingIPv6(at: &entry)
+            markGainedFloatingAddresses(at: &entry)
         }
-        derive(entry, atSeconds: clockSeconds)
+        deriveClaims(entry, atSeconds: clockSeconds)
         if rules.replay.keepsSightings {
-            recordFurtherAddresses(of: entry.guest, after: former)
-            reviewSightings(of: entry.guest)
+            recordAddressesBehind(guest: entry.guest, after: former)
+            removeOutdatedSightings(of: entry.guest)
         }
-        recordTakeovers(around: id)
+        markFailoversFromStoppedGuests(involving: id)
         guard case .observed = report.addresses else { return }
-        recordDepartures(from: id)
-        recordSharedDepartures(from: id)
+        markLostFloatingIPv6(from: id)
+        markLostFloatingAddresses(from: id)
     }
 
-    private var awaitsAddresses: Bool { !settings.ipamServers.isEmpty }
+    private var hasIPAMServers: Bool { !settings.ipamServers.isEmpty }
 
     /// Removes the guests whose grace time is over, and derives the claims of the others that are
     /// due.
-    mutating func reviewGuests() {
-        for (id, due) in dueSeconds.sorted(by: { $0.key < $1.key }) where due <= advancedSeconds {
-            review(id)
+    mutating func processDueGuests() {
+        for (id, due) in dueSeconds.sorted(by: { $0.key < $1.key }) where due <= leaderClockSeconds
+        {
+            removeOrRederive(id)
         }
     }
 
-    private mutating func review(_ id: GuestID) {
-        if (guests[id]?.removalSeconds(grace: settings.graceSeconds) ?? .max) <= advancedSeconds {
+    private mutating func removeOrRederive(_ id: GuestID) {
+        if (guests[id]?.removalSeconds(grace: settings.graceSeconds) ?? .max) <= leaderClockSeconds
+        {
             remove(id)
         } else {
-            derive(id)
+            deriveClaims(id)
         }
     }
 
     private mutating func orphanAliases(of id: GuestID) {
         let orphans = guests[id].flatMap { OrphanedAliases(of: $0, in: self) }
-        orphanedAliases.remember(orphans)
+        orphanedAliases.record(orphans)
     }
 
     mutating func remove(_ id: GuestID) {
         orphanAliases(of: id)
-        keep(nil, as: id)
+        setGuest(nil, as: id)
         dueSeconds[id] = nil
-        if idsByNumber[id.vmid] == id {
-            idsByNumber[id.vmid] = nil
+        if idsByVMID[id.vmid] == id {
+            idsByVMID[id.vmid] = nil
             mutes.end(of: id.vmid)
         }
         setClaims([], of: id)
     }
 
     /// Derives what a guest claims now, and gives the claims to the zones.
-    mutating func derive(_ id: GuestID) {
+    mutating func deriveClaims(_ id: GuestID) {
         guard let entry = guests[id] else { return }
-        derive(entry, atSeconds: clockSeconds)
+        deriveClaims(entry, atSeconds: clockSeconds)
     }
 
     /// Stores a changed guest entry, derives its claims as of a time, and passes them to the zones.
     ///
     /// - Parameter isRestored: the entry is from a snapshot, and the zones are built after all
     ///   guests.
-    mutating func derive(
+    mutating func deriveClaims(
         _ entry: GuestEntry, atSeconds seconds: UInt64, isRestored: Bool = false
     ) {
         var entry = entry
         let id = entry.guest.id
         let former = guests[id]?.guest
-        let claims = entry.derive(
+        let claims = entry.deriveClaims(
             under: settings.naming, rules, nowSeconds: seconds, order: order)
-        if !isRestored { resolvers.follow(guests[id], to: entry, under: settings.naming) }
-        keep(entry, as: id)
+        if !isRestored {
+            resolvers.trackDomainChange(guests[id], to: entry, under: settings.naming)
+        }
+        setGuest(entry, as: id)
         if isRestored {
             zones.restoreClaims(claims, of: id)
         } else {
             let isMoved = former?.tags != entry.guest.tags || former?.pool != entry.guest.pool
-            reportEndingsToBrake(of: entry, after: former, in: claims)
+            reportExpiriesToBrake(of: entry, after: former, in: claims)
             setClaims(claims, of: id, isMoved: isMoved)
-            takeOver(by: entry.guest)
-            orphanedAliases.forget(takenBy: entry)
+            transferProvisionedRecords(to: entry.guest)
+            orphanedAliases.removeAliases(takenBy: entry)
         }
-        schedule(id)
+        scheduleRecheck(id)
     }
 
     /// Tells the brake which addresses of a guest may have ended or returned.
-    private mutating func reportEndingsToBrake(
+    private mutating func reportExpiriesToBrake(
         of entry: GuestEntry, after former: Guest?, in claims: [StampedClaim]
     ) {
         guard let former else { return }
@@ -179,7 +183,7 @@ extension ReplicatedState {
         var lost = entry.guest.interfaces.flatMap { nic in
             nic.addressesBeforeMove.filter { !nic.has($0) }
         }
-        lost += entry.guest.lapsedIPv6(since: former)
+        lost += entry.guest.expiredIPv6(since: former)
         if !lost.isEmpty {
             zones.recordLosses(Set(lost.map(naming.selection.published)), in: claims)
         }
@@ -194,18 +198,19 @@ extension ReplicatedState {
     /// Makes guests fall back to their Proxmox name if their requested host name is in use, and
     /// ends the fallback once they get that name. Called before the claims are committed to the
     /// zones.
-    mutating func settleFallBacks() {
+    mutating func updateFallbackNames() {
         for (id, isBlocked) in zones.touchedHostNames.sorted(by: { $0.key < $1.key }) {
             let isTaken =
-                isBlocked && !sharedEntries(of: id).contains { zones.isRequested($0.name, by: id) }
+                isBlocked
+                && !entriesPublishing(for: id).contains { zones.isRequested($0.name, by: id) }
             guard var entry = guests[id], entry.isHostNameTaken != isTaken else { continue }
             entry.isHostNameTaken = isTaken
-            derive(entry, atSeconds: clockSeconds)
+            deriveClaims(entry, atSeconds: clockSeconds)
         }
     }
 
     /// Records that the operator changed an address record, CNAME record or alias at a name that a
-    /// guest claims. `settleCededNames` processes these names.
+    /// guest claims. `updateReassignedNames` processes these names.
     mutating func markEdited(at name: DomainName) {
         guard !zones.guests(claiming: name).isEmpty else { return }
         editedGuestNames.insert(name)
@@ -213,21 +218,23 @@ extension ReplicatedState {
 
     /// Updates which guests' names the operator has reassigned to something else. This runs after
     /// each command, when guests no longer claim names that only moved to another domain.
-    mutating func settleCededNames() {
+    mutating func updateReassignedNames() {
         guard !editedGuestNames.isEmpty else { return }
-        for (id, own) in NameCessions.after(editing: editedGuestNames, in: self) {
-            guests[id]?.cededLabels = own
+        for (id, labels) in NameReassignments.after(editing: editedGuestNames, in: self) {
+            guests[id]?.reassignedLabels = labels
         }
         editedGuestNames = []
     }
 
     /// Stores a guest, or removes it if `entry` is `nil`, and updates the indexes that contain it.
-    private mutating func keep(_ entry: GuestEntry?, as id: GuestID) {
+    private mutating func setGuest(_ entry: GuestEntry?, as id: GuestID) {
         let former = guests[id]
-        if former?.past != entry?.past { remember(entry?.past, of: id, after: former?.past) }
+        if former?.history != entry?.history {
+            indexHistory(entry?.history, of: id, after: former?.history)
+        }
         guests[id] = entry
         if former?.guest != entry?.guest || former?.goneAtSeconds != entry?.goneAtSeconds
-            || former?.past.missing != entry?.past.missing
+            || former?.history.keptAtIPAM != entry?.history.keptAtIPAM
         {
             markPendingForIPAM([id])
         }
@@ -248,7 +255,8 @@ extension ReplicatedState {
             indexMACAddresses(of: entry, after: former, as: id)
         }
         guard let former else { return }
-        reviewSightings(of: rules.replay.keepsSightings ? (entry ?? former).guest : former.guest)
+        removeOutdatedSightings(
+            of: rules.replay.keepsSightings ? (entry ?? former).guest : former.guest)
     }
 
     private mutating func indexMACAddresses(
@@ -260,14 +268,14 @@ extension ReplicatedState {
         }
         for mac in entry?.guest.interfaces.compactMap(\.mac) ?? [] {
             guestsByMAC[mac, default: []].insert(id)
-            if !rules.replay.keepsSightings { devices.forget(mac) }
+            if !rules.replay.keepsSightings { devices.remove(mac) }
         }
     }
 
-    private mutating func schedule(_ id: GuestID) {
+    private mutating func scheduleRecheck(_ id: GuestID) {
         guard let entry = guests[id] else { return }
         let removal = entry.removalSeconds(grace: settings.graceSeconds)
-        dueSeconds[id] = [removal, entry.reviewAtSeconds].compactMap { $0 }.min()
+        dueSeconds[id] = [removal, entry.recheckAtSeconds].compactMap { $0 }.min()
     }
 }
 
@@ -282,7 +290,7 @@ extension Guest {
 
     /// Returns the autoconfigured IPv6 addresses that NICs have lost while keeping other ones. Such
     /// addresses expire in all guests at once, even if the host has not tracked their prefix.
-    fileprivate func lapsedIPv6(since former: Guest) -> [IPAddress] {
+    fileprivate func expiredIPv6(since former: Guest) -> [IPAddress] {
         interfaces.flatMap { nic -> [IPAddress] in
             guard nic.addresses(of: .ipv6).contains(where: { !$0.address.address.isLinkLocal }),
                 let before = former.interfaces.first(where: { $0.key == nic.key })

@@ -41,12 +41,12 @@ extension GuestEntry {
     fileprivate func rank(of verdict: AddressVerdict, isNamed: Bool) -> [UInt64] {
         let interface = guest.interfaces.first { $0.key == verdict.interface }
         let address = verdict.found.address.address
-        let requests = [
+        let preferences = [
             isNamed, guest.settings.primaryMAC.map { $0 == interface?.mac } ?? true,
             address.isIPv4, interface?.isLinkDown != true,
             interface?.gateways.contains { $0.family == address.family } ?? false,
         ]
-        return requests.map { $0 ? 0 : 1 } + [
+        return preferences.map { $0 ? 0 : 1 } + [
             UInt64(verdict.interface.dropFirst("net".count)) ?? .max,
             interface?.isConfigured(address) ?? false ? 0 : 1,
             addressStamps[verdict.address]?.order ?? .max,

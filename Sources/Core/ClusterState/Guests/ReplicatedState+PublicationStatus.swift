@@ -22,7 +22,7 @@ extension ReplicatedState {
         }
         var published: [Publication.Claim] = []
         for claim in publication.claims {
-            guard let reason = objection(to: claim, of: id) else {
+            guard let reason = withholdingReason(for: claim, of: id) else {
                 published.append(claim)
                 if let address = claim.address, let mac = zones.keeper(ofPointerFor: claim) {
                     findings.append(
@@ -40,10 +40,10 @@ extension ReplicatedState {
     }
 
     /// Why a guest's claim is not published, not even by its entry; `nil` if it is.
-    func objection(to claim: Publication.Claim, of id: GuestID) -> Withholding? {
+    func withholdingReason(for claim: Publication.Claim, of id: GuestID) -> Withholding? {
         let reason = zones.objection(to: claim, of: id)
         guard case .staticName? = reason, claim.isHost else { return reason }
-        let isShared = sharedEntries(of: id).contains {
+        let isShared = entriesPublishing(for: id).contains {
             $0.name == claim.name && $0.address == claim.address
         }
         return isShared ? nil : reason
@@ -51,19 +51,19 @@ extension ReplicatedState {
 
     /// Whether a guest has a name in DNS.
     package func hasName(_ id: GuestID) -> Bool {
-        zones.hasName(id) || !sharedEntries(of: id).isEmpty
+        zones.hasName(id) || !entriesPublishing(for: id).isEmpty
     }
 
     /// The name under which a guest has a published address in DNS; `nil` if it has none.
     package func name(of address: ScopedAddress, for id: GuestID) -> DomainName? {
         zones.name(of: address, for: id)
-            ?? sharedEntries(of: id).first { $0.address == address }?.name
+            ?? entriesPublishing(for: id).first { $0.address == address }?.name
     }
 
     /// The operator's entries that publish a guest's record in its place: they have the guest's
     /// name and address, and no different MAC address.
-    func sharedEntries(of id: GuestID) -> [OwnEntry] {
-        ownEntries(of: id).filter { entry in
+    func entriesPublishing(for id: GuestID) -> [ManualEntry] {
+        manualEntries(of: id).filter { entry in
             zones.hostClaims(of: id).contains {
                 $0.name == entry.name && $0.address == entry.address.address
             }

@@ -12,7 +12,7 @@ package enum Adoption: Hashable, Sendable {
 
 extension Command.Body {
     /// Whether the command is needed to end a pause.
-    package var passesPause: Bool {
+    package var isAllowedWhilePaused: Bool {
         switch self {
         case .reportMember, .raiseLevel, .stageBackup, .adopt: true
         default: false
@@ -41,7 +41,7 @@ extension ReplicatedState {
     /// - Parameter number: identifies this attempt.
     package func adoptingCommands(as number: UInt64) -> [Command.Body] {
         var state = self
-        state.backupStage = nil
+        state.stagedBackup = nil
         state.zones.skipSerials(
             by: members.count > 1 ? Self.serialLead : 0, atSeconds: clockSeconds)
         let parts = state.stagingCommands(as: number)
@@ -54,47 +54,48 @@ extension ReplicatedState {
             return (.done, [])
         }
         do throws(Refusal) {
-            let offered = try takeStage(
+            let leaders = try readStagedBackup(
                 number, parts: parts, by: SnapshotReader(knownLevels: knownLevels))
             // A state from before this pause would lack changes.
-            guard adoptionIndex != nil, offered.adoptionIndex == adoptionIndex else {
+            guard adoptionIndex != nil, leaders.adoptionIndex == adoptionIndex else {
                 throw .backupLost
             }
-            return (.done, adopt(offered))
+            return (.done, adopt(leaders))
         } catch {
             return (.refused(error), [])
         }
     }
 
-    /// Replaces everything that may differ between members, which is all but what `keepLog` keeps.
-    private mutating func adopt(_ offered: ReplicatedState) -> [ZoneChange] {
-        let present = self
-        self = offered
-        keepLog(of: present)
-        clockSeconds = present.clockSeconds
+    /// Replaces everything that may differ between members, which is all but what `copyLogState`
+    /// keeps.
+    private mutating func adopt(_ leaders: ReplicatedState) -> [ZoneChange] {
+        let current = self
+        self = leaders
+        copyLogState(from: current)
+        clockSeconds = current.clockSeconds
         adoptionIndex = nil
         // Outcomes from before the pause may differ too.
-        for (node, ledger) in offered.ledgers where ledgers[node]?.incarnation == ledger.incarnation
-        {
-            let kept = ledger.entries.filter { ledgers[node]?.entries[$0.key] != nil }
-            ledgers[node]?.entries.merge(kept) { $1 }
+        for (node, ledger) in leaders.proposalLedgers
+        where proposalLedgers[node]?.incarnation == ledger.incarnation {
+            let kept = ledger.entries.filter { proposalLedgers[node]?.entries[$0.key] != nil }
+            proposalLedgers[node]?.entries.merge(kept) { $1 }
         }
-        let gone = present.zones.zones.keys.filter { zones.zones[$0] == nil }
-        return gone.sorted().map { .removed(apex: $0) } + zones.replacements
+        let removed = current.zones.zones.keys.filter { zones.zones[$0] == nil }
+        return removed.sorted().map { .removed(apex: $0) } + zones.replacements
     }
 
     /// Takes over another state's position in the log, with its members and their secrets.
-    mutating func keepLog(of present: ReplicatedState) {
-        index = present.index
-        leaderTerm = present.leaderTerm
-        knownLevels = present.knownLevels
-        members = present.members
-        voters = present.voters
-        learners = present.learners
-        pendingJoins = present.pendingJoins
-        replaceable = present.replaceable
-        formerMembers = present.formerMembers
-        ledgers = present.ledgers
-        secrets = present.secrets
+    mutating func copyLogState(from current: ReplicatedState) {
+        index = current.index
+        leaderTerm = current.leaderTerm
+        knownLevels = current.knownLevels
+        members = current.members
+        voters = current.voters
+        learners = current.learners
+        pendingJoins = current.pendingJoins
+        replaceable = current.replaceable
+        formerMembers = current.formerMembers
+        proposalLedgers = current.proposalLedgers
+        secrets = current.secrets
     }
 }

@@ -21,7 +21,7 @@ package struct JoinRequest: Hashable, Sendable {
         self.node = node
         self.name = name.cut(toOctets: Member.textLimitOctets)
         self.kind = kind
-        self.addresses = Member.bounded(addresses)
+        self.addresses = Member.truncated(addresses)
         self.version = version.cut(toOctets: Member.textLimitOctets)
         self.level = level
     }
@@ -34,5 +34,5 @@ package struct PendingJoin: Hashable, Sendable {
     /// When the node first asked to join, in seconds since 1970.
     package let sinceSeconds: UInt64
     /// When the node last asked to join, in seconds since 1970.
-    package let heardSeconds: UInt64
+    package let lastRequestSeconds: UInt64
 }

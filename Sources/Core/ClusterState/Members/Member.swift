@@ -30,7 +30,7 @@ package struct Member: Hashable, Sendable {
     /// removed.
     package internal(set) var successor: NodeID?
     /// The time of its last proposal by its own clock; 0 before the first.
-    package internal(set) var heardSeconds: UInt64 = 0
+    package internal(set) var lastProposalSeconds: UInt64 = 0
     /// The public key that secrets are encrypted with for it: 32 octets (RFC 7748). Empty for a
     /// witness, and until the member has reported one.
     package internal(set) var sealingKey: [UInt8] = []
@@ -53,14 +53,14 @@ package struct Member: Hashable, Sendable {
         self.replica = replica
         self.name = name.cut(toOctets: Self.textLimitOctets)
         self.kind = kind
-        self.addresses = Self.bounded(addresses)
+        self.addresses = Self.truncated(addresses)
         self.version = version.cut(toOctets: Self.textLimitOctets)
         self.level = level
         self.joinedAtSeconds = joinedAtSeconds
     }
 
     /// Truncates a member's addresses to the limits on their number and length.
-    static func bounded(_ addresses: [String]) -> [String] {
+    static func truncated(_ addresses: [String]) -> [String] {
         addresses.prefix(addressLimit).map { $0.cut(toOctets: textLimitOctets) }
     }
 }
@@ -89,6 +89,6 @@ package struct MemberReport: Hashable, Sendable {
         self.sealingKey = sealingKey.count == Member.sealingKeyOctets ? sealingKey : []
         self.version = version.cut(toOctets: Member.textLimitOctets)
         self.level = level
-        self.addresses = Member.bounded(addresses)
+        self.addresses = Member.truncated(addresses)
     }
 }

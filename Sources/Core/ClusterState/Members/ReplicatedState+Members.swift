@@ -16,7 +16,7 @@ extension ReplicatedState {
 
     /// Replicas in the log's configuration that belong to no member, since another member has the
     /// new node's name. They have to be removed from it.
-    package var foreignReplicas: [UInt64] {
+    package var replicasWithoutMember: [UInt64] {
         let known = Set(members.values.map(\.replica))
         return (voters + learners).filter { !known.contains($0) }.sorted()
     }
@@ -29,7 +29,7 @@ extension ReplicatedState {
         _ change: MembershipChange, index: UInt64
     ) throws(ClusterStateError) -> MembershipEffect {
         try skip(to: index)
-        moveClock(to: change.context.timeSeconds)
+        recordCommandTime(seconds: change.context.timeSeconds)
         voters = change.voters
         learners = change.learners
         var effect = MembershipEffect()
@@ -73,7 +73,7 @@ extension ReplicatedState {
         forgetSecrets(of: lost)
         formerMembers = Array((formerMembers + lost).suffix(Self.formerMemberLimit))
         // No earlier proposal reaches the new log, and an old copy has lower incarnations.
-        ledgers = [:]
+        proposalLedgers = [:]
         pendingJoins = [:]
         replaceable = []
         voters = [replica]
@@ -104,7 +104,7 @@ extension ReplicatedState {
     private mutating func remove(_ member: Member) {
         members[member.node] = nil
         if members.values.allSatisfy({ $0.name != member.name }) { mutes.end(of: member.name) }
-        ledgers[member.node] = nil
+        proposalLedgers[member.node] = nil
         forgetSecrets(of: [member.node])
         formerMembers.append(member.node)
         formerMembers.removeFirst(max(0, formerMembers.count - Self.formerMemberLimit))
@@ -127,7 +127,7 @@ extension ReplicatedState {
         }
         members[new.node] = new
         members[new.node]?.joinedAtSeconds = clockSeconds
-        members[new.node]?.heardSeconds = clockSeconds
+        members[new.node]?.lastProposalSeconds = clockSeconds
         replaceable.remove(new.name)
         pendingJoins[new.node] = nil
         return nil
@@ -188,7 +188,7 @@ extension ReplicatedState {
         }
         let since = pendingJoins[request.node]?.sinceSeconds ?? clockSeconds
         pendingJoins[request.node] = PendingJoin(
-            request: request, sinceSeconds: since, heardSeconds: clockSeconds)
+            request: request, sinceSeconds: since, lastRequestSeconds: clockSeconds)
         return .refused(.nameHeld(holder.node))
     }
 
@@ -204,7 +204,7 @@ extension ReplicatedState {
     /// Removes nodes that stopped asking to join.
     mutating func expirePendingJoins() {
         for (node, join) in pendingJoins
-        where join.heardSeconds + Self.pendingJoinLifeSeconds <= advancedSeconds {
+        where join.lastRequestSeconds + Self.pendingJoinLifeSeconds <= leaderClockSeconds {
             pendingJoins[node] = nil
         }
     }

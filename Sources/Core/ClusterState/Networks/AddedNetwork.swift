@@ -7,7 +7,7 @@ package struct AddedNetwork: Hashable, Sendable {
     /// Which names its guests get.
     package enum Names: Hashable, Sendable {
         /// The names that the file's mappings give the guests, if any.
-        case unsaid
+        case unspecified
         case inDomain(DomainName)
         /// None, on purpose.
         case leftOut
@@ -17,11 +17,11 @@ package struct AddedNetwork: Hashable, Sendable {
     package var network: Network
     package var names: Names
     /// The network's prefix before a command gave it another domain or prefix. If set, the command
-    /// overrides a mapping in the file that has no further rules (`isPlain`). If `nil`, the file's
-    /// mapping wins.
+    /// overrides a mapping in the file that has no further rules (`hasOnlyDefaults`). If `nil`, the
+    /// file's mapping wins.
     package var replacedPrefix: CIDR?
 
-    package init(_ network: Network, names: Names = .unsaid) {
+    package init(_ network: Network, names: Names = .unspecified) {
         self.network = network
         self.names = names
     }
@@ -63,7 +63,7 @@ extension ClusterSettings {
     }
 
     /// The network that a change is about, as these settings have it.
-    package func subject(of change: NetworkChange) -> AddedNetwork? {
+    package func addedNetwork(changedBy change: NetworkChange) -> AddedNetwork? {
         addedNetworks.first(where: change.concerns)
     }
 
@@ -84,47 +84,49 @@ extension ClusterSettings {
     }
 
     /// The file's settings merged with the networks that commands added. For a network in both, the
-    /// file wins, except as `AddedNetwork.replacedPrefix` says. `StatedNetworks` merges the values
-    /// of amendments.
-    package var joined: ClusterSettings {
+    /// file wins, except as `AddedNetwork.replacedPrefix` says. `ConfiguredNetworks` merges the
+    /// values of amendments.
+    package var withAddedNetworksMerged: ClusterSettings {
         guard !addedNetworks.isEmpty else { return self }
-        var joined = self
-        joined.firstZone = firstZone ?? naming.zones.first
+        var merged = self
+        merged.firstZone = firstZone ?? naming.zones.first
         let listsReverseZones =
             Set(reverseNetworks) != Set(naming.mappings.filter(\.hasReverse).flatMap(\.networks))
-        let yielded = Set(
-            addedNetworks.flatMap(\.replacedPools).filter { mapping(of: $0)?.isPlain == true })
-        joined.naming.unmap(yielded)
+        let overridden = Set(
+            addedNetworks.flatMap(\.replacedPools).filter {
+                mapping(of: $0)?.hasOnlyDefaults == true
+            })
+        merged.naming.unmap(overridden)
         for added in addedNetworks {
             let network = added.network
             if !network.isAmendment, !networks.contains(where: added.clashes) {
-                joined.networks.append(network)
+                merged.networks.append(network)
             }
-            let former = added.replacedPools.filter(yielded.contains).compactMap(mapping).first
-            let inherited = former.map { AddedNetwork.Names.inDomain($0.domain) } ?? .unsaid
-            switch added.names == .unsaid ? inherited : added.names {
-            case .inDomain(let domain) where yielded.contains(network.pool):
-                _ = joined.naming.map(network, to: domain)
+            let former = added.replacedPools.filter(overridden.contains).compactMap(mapping).first
+            let inherited = former.map { AddedNetwork.Names.inDomain($0.domain) } ?? .unspecified
+            switch added.names == .unspecified ? inherited : added.names {
+            case .inDomain(let domain) where overridden.contains(network.pool):
+                _ = merged.naming.map(network, to: domain)
             case .inDomain(let domain) where mapping(of: network.pool) == nil:
-                let hasReverse = joined.naming.map(network, to: domain)
-                if hasReverse, !listsReverseZones { joined.reverseNetworks.append(network.prefix) }
+                let hasReverse = merged.naming.map(network, to: domain)
+                if hasReverse, !listsReverseZones { merged.reverseNetworks.append(network.prefix) }
             case .leftOut:
-                joined.naming.unnamed.append(
+                merged.naming.unnamed.append(
                     .init(
                         name: added.name, prefix: network.prefix,
                         routingDomain: network.routingDomain))
-            case .inDomain, .unsaid: break
+            case .inDomain, .unspecified: break
             }
         }
-        joined.networks.sort { $0.pool < $1.pool }
-        joined.extendViews(by: joined.naming.zones.filter { !naming.zones.contains($0) })
-        return joined
+        merged.networks.sort { $0.pool < $1.pool }
+        merged.extendViews(by: merged.naming.zones.filter { !naming.zones.contains($0) })
+        return merged
     }
 }
 
 extension AddedNetwork {
     /// The network's original prefix, which identifies an amendment after a rename or resize.
-    var firstPool: ClaimPool { replacedPools.last ?? network.pool }
+    var originalPool: ClaimPool { replacedPools.last ?? network.pool }
 
     /// Creates an empty amendment: a set of overrides for a network that no command declared.
     package init(amending pool: ClaimPool) {
@@ -142,7 +144,7 @@ extension NamingPolicy.Mapping {
     /// The configuration keys of the rules, such as trust and filters, that are not at their
     /// defaults.
     package var ruleKeys: [String] {
-        let isUsual: KeyValuePairs = [
+        let isDefault: KeyValuePairs = [
             "trust": !trustsAll, "trusted_pools": trustedPools.isEmpty,
             "trusted_tags": trustedTags.isEmpty, "only_tags": filter.onlyTags.isEmpty,
             "only_pools": filter.onlyPools.isEmpty, "skip_tags": filter.skippedTags.isEmpty,
@@ -150,12 +152,12 @@ extension NamingPolicy.Mapping {
             "service_record": serviceRecords.isEmpty, "public": !isPublic,
             "reverse": hasReverse == (routingDomain == .global),
         ]
-        return isUsual.filter { !$0.value }.map(\.key)
+        return isDefault.filter { !$0.value }.map(\.key)
     }
 
     /// Whether the mapping has only a domain and networks, as `setup` writes it. A network then
     /// loses no rule by leaving it.
-    package var isPlain: Bool { ruleKeys.isEmpty }
+    package var hasOnlyDefaults: Bool { ruleKeys.isEmpty }
 
     fileprivate func has(_ pool: ClaimPool) -> Bool {
         routingDomain == pool.routingDomain && networks.contains(pool.subnet)
@@ -185,12 +187,12 @@ extension NamingPolicy {
             reservedNames.formUnion(labels.compactMap { DomainName(label: $0, in: domain) })
             zones = (zones + [domain]).sorted()
         }
-        let place = mappings.firstIndex {
+        let index = mappings.firstIndex {
             $0.domain == domain && $0.routingDomain == network.routingDomain
         }
-        if let place {
-            mappings[place].networks.append(network.prefix)
-            return mappings[place].hasReverse
+        if let index {
+            mappings[index].networks.append(network.prefix)
+            return mappings[index].hasReverse
         }
         var mapping =
             mappings.first { $0.domain == domain } ?? Mapping(domain: domain, networks: [])

@@ -22,7 +22,7 @@ package struct KnownNetwork: Hashable, Sendable {
     /// The origin of each field of `network` that has a value.
     package internal(set) var origins: [NetworkField: Origin] = [:]
     /// The names that its guests get.
-    package internal(set) var names = AddedNetwork.Names.unsaid
+    package internal(set) var names = AddedNetwork.Names.unspecified
     /// Who has decided `names`; `nil` if nobody has.
     package internal(set) var namesOrigin: Origin?
     /// The mapping of the file that it lies in, even if a command has given it other names.
@@ -32,29 +32,29 @@ package struct KnownNetwork: Hashable, Sendable {
     /// A section, `network add` or `smart_proxy.networks` declares it. `network set` does not.
     package internal(set) var isDeclared = false
     /// Proxmox's SDN has it as a subnet.
-    package internal(set) var isSubnet = false
+    package internal(set) var isSDNSubnet = false
     /// Whether guests get names in all or part of it.
     package internal(set) var isMapped = false
     /// Whether this very prefix was given a domain.
-    package internal(set) var isNamedAsWhole = false
+    package internal(set) var hasOwnDomain = false
     /// The bridges and VLANs that it was declared or seen on.
     package internal(set) var ports: Set<Port> = []
     /// Whether `ports` counts as complete: it is based on more than VMs' traffic and trunk ports.
-    package internal(set) var isPlaced = false
+    package internal(set) var hasKnownPorts = false
     /// The addresses that claims skip, since a router that nobody has named may have one.
     package internal(set) var likelyGateways: [IPAddress] = []
     /// The sighting of the network that is the best template for a new guest's NIC settings.
-    var neighbour: NetworkSighting?
+    var nicTemplate: NetworkSighting?
     /// The ports whose bridge or vnet adds the VLAN itself.
     var untaggedPorts: Set<Port> = []
 
     /// `ports`, or else the one on which its guests are with another mask.
     package var guestPorts: Set<Port> {
-        ports.isEmpty ? Set([neighbour?.port].compactMap(\.self)) : ports
+        ports.isEmpty ? Set([nicTemplate?.port].compactMap(\.self)) : ports
     }
 
     /// Whether a new guest's NIC is modelled on another guest's, and not on a host's link.
-    package var followsGuest: Bool { neighbour.map { $0.source != .host } ?? false }
+    package var isTemplateFromGuest: Bool { nicTemplate.map { $0.source != .host } ?? false }
 
     /// Where the network itself comes from.
     package var source: Origin { origins[.prefix] ?? .seen }
@@ -65,7 +65,7 @@ package struct KnownNetwork: Hashable, Sendable {
     }
 
     /// Whether the operator has set the prefix length. A mapping's may differ from the subnet's.
-    package var hasStatedPrefix: Bool { isDeclared || source == .command }
+    package var hasConfiguredPrefix: Bool { isDeclared || source == .command }
 
     /// The network with only the values of some origins.
     package func values(from wanted: Set<Origin>) -> Network {
@@ -91,8 +91,8 @@ package struct KnownNetwork: Hashable, Sendable {
 
 extension [KnownNetwork] {
     /// Of the networks around an address, those that decide its prefix length.
-    package var deciding: Self {
-        contains(where: \.hasStatedPrefix) ? filter(\.hasStatedPrefix) : self
+    package var authoritativeForPrefix: Self {
+        contains(where: \.hasConfiguredPrefix) ? filter(\.hasConfiguredPrefix) : self
     }
 
     package var narrowest: KnownNetwork? {
@@ -102,5 +102,5 @@ extension [KnownNetwork] {
 
 extension CIDR {
     /// Whether the prefix is small enough for a single link: at most a /16, or a /64 in IPv6.
-    package var isOneNetwork: Bool { prefixLength >= (network.isIPv4 ? 16 : 64) }
+    package var fitsOneLink: Bool { prefixLength >= (network.isIPv4 ? 16 : 64) }
 }

@@ -32,13 +32,13 @@ extension Network {
     }
 
     /// The fields that have a value.
-    package var fields: [NetworkField] { NetworkField.allCases.filter(has) }
+    package var fields: [NetworkField] { NetworkField.allCases.filter(isSet) }
 
-    private func has(_ field: NetworkField) -> Bool {
-        let open = Network(prefix, in: routingDomain)
-        var filled = open
+    private func isSet(_ field: NetworkField) -> Bool {
+        let empty = Network(prefix, in: routingDomain)
+        var filled = empty
         filled.copy(field, from: self)
-        return field == .prefix || filled != open
+        return field == .prefix || filled != empty
     }
 
     /// Copies one field, also if the other network leaves it open.
@@ -64,9 +64,9 @@ extension Network {
     /// Copies the fields that this network leaves open, and returns them.
     @discardableResult
     mutating func fill(from other: Network) -> [NetworkField] {
-        let open = other.fields.filter { !has($0) }
-        for field in open { copy(field, from: other) }
-        return open
+        let unset = other.fields.filter { !isSet($0) }
+        for field in unset { copy(field, from: other) }
+        return unset
     }
 
     private static func list(_ items: [some CustomStringConvertible]) -> String {

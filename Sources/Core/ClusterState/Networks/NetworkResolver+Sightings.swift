@@ -12,7 +12,7 @@ extension NetworkResolver {
         resolve(
             pool,
             sightings.filter { $0.key.pool == pool }
-                + heardSightings.filter { $0.key.lies(in: pool) })
+                + heardSightings.filter { $0.key.isContained(in: pool) })
     }
 
     /// Returns every network that is configured, or known from SDN, hosts, guests or claims;
@@ -31,7 +31,7 @@ extension NetworkResolver {
         let seenIndex = PrefixIndex(pools: seen)
         // Skip a mapped prefix that is too large for one link and contains known networks.
         let mapped = table.mappedPools.filter {
-            $0.subnet.isOneNetwork || !seenIndex.hasPool(inside: $0)
+            $0.subnet.fitsOneLink || !seenIndex.hasPool(inside: $0)
         }
         let heard = withHeard ? heardSightings : []
         let heardIndex = PrefixIndex(
@@ -45,7 +45,7 @@ extension NetworkResolver {
         // only if it names a bridge.
         let amended = table.all.filter { withHeard || !$0.bridges.isEmpty }.map(\.pool)
         return seen.union(mapped + onlyHeard + amended).sorted().map { pool in
-            let inside = heardIndex.overlapping(pool).filter { $0.key.lies(in: pool) }
+            let inside = heardIndex.overlapping(pool).filter { $0.key.isContained(in: pool) }
             return resolve(pool, (sightings[pool] ?? []) + inside)
         }
     }
@@ -55,21 +55,23 @@ extension NetworkResolver {
     /// prefixes, they are treated as its subnets and are shown.
     package var listed: [KnownNetwork] {
         let all = all()
-        let hosted = Set(state.links.values.flatMap(\.networkSightings).map(\.pool))
-        let stated = PrefixIndex(pools: all.filter(\.hasStatedPrefix).map(\.network.pool))
+        let hostPools = Set(state.links.values.flatMap(\.networkSightings).map(\.pool))
+        let configured = PrefixIndex(pools: all.filter(\.hasConfiguredPrefix).map(\.network.pool))
         let pools = PrefixIndex(pools: all.map(\.network.pool))
-        let whole = Set(
-            all.filter { $0.hasStatedPrefix && pools.overlapping($0.network.pool).count == 2 }.map(
-                \.network.pool))
+        let withOneNested = Set(
+            all.filter { $0.hasConfiguredPrefix && pools.overlapping($0.network.pool).count == 2 }
+                .map(
+                    \.network.pool))
         let replaced = Set(all.flatMap { $0.command?.replacedPools ?? [] })
         return all.filter { known in
             let pool = known.network.pool
-            guard !known.isDeclared, !known.isSubnet, known.command == nil, !hosted.contains(pool),
-                !known.isNamedAsWhole,
-                let holder = stated.overlapping(pool).last(where: {
-                    whole.contains($0) || replaced.contains(pool)
+            guard !known.isDeclared, !known.isSDNSubnet, known.command == nil,
+                !hostPools.contains(pool),
+                !known.hasOwnDomain,
+                let holder = configured.overlapping(pool).last(where: {
+                    withOneNested.contains($0) || replaced.contains(pool)
                 })?.subnet,
-                holder.isOneNetwork
+                holder.fitsOneLink
             else { return true }
             return guestNumbers(in: pool).contains { $0.clamped(to: holder.numbers) != $0 }
         }
@@ -77,9 +79,9 @@ extension NetworkResolver {
 
     /// Returns the bridge and VLAN tag for a new guest, modelled on others in the same network.
     /// `NICProposal` checks them where the hosts' links are known.
-    package func guestPlace(in known: KnownNetwork) -> (bridge: String?, tag: VLANID?) {
-        let vlan = known.neighbour.map(\.tag) ?? known.network.vlan
-        guard let name = known.neighbour?.port?.bridge ?? known.network.bridges.first else {
+    package func bridgeAndTag(in known: KnownNetwork) -> (bridge: String?, tag: VLANID?) {
+        let vlan = known.nicTemplate.map(\.tag) ?? known.network.vlan
+        guard let name = known.nicTemplate?.port?.bridge ?? known.network.bridges.first else {
             return (nil, vlan)
         }
         // A host address on eno0.20 yields the NIC eno0, but guests attach to that NIC's bridge.
@@ -94,13 +96,13 @@ extension NetworkResolver {
     /// adds the tag itself.
     package func tag(for vlan: VLANID?, on bridge: String) -> VLANID? {
         guard let vlan, state.sdn.layout.vnets[bridge]?.vlan != vlan else { return nil }
-        let liesOnVLAN = state.links.values.contains { host in
+        let bridgeAddsTag = state.links.values.contains { host in
             host.links.contains { $0.master == bridge && $0.kind == .vlan(vlan) }
         }
-        let there = state.guestAddresses.sightings.keys.filter {
+        let onVLAN = state.guestAddresses.networkSightingCounts.keys.filter {
             $0.port == .init(bridge: bridge, vlan: vlan)
         }
-        return liesOnVLAN || !there.isEmpty && there.allSatisfy { $0.tag == nil } ? nil : vlan
+        return bridgeAddsTag || !onVLAN.isEmpty && onVLAN.allSatisfy { $0.tag == nil } ? nil : vlan
     }
 
     /// The networks that are observed on guests' NICs and hosts' links.
@@ -109,7 +111,7 @@ extension NetworkResolver {
     /// Returns the observed network that has `address` as its network or broadcast address, or
     /// `nil`. Domain mappings are ignored, since their prefixes can have any length. Inside a
     /// declared network the result is `nil`, because the address table decides there.
-    package func shownNetwork(withEdge address: ScopedAddress) -> CIDR? {
+    package func observedNetwork(withBoundary address: ScopedAddress) -> CIDR? {
         let declared = state.settings.networks + state.sdn.networks
         guard !declared.contains(where: { $0.contains(address) }) else {
             return nil
@@ -127,14 +129,14 @@ extension NetworkResolver {
     /// The networks observed on guests' NICs and hosts' links, with a count for each. Addresses
     /// that are known only from traffic are left out.
     private var sightings: Sightings {
-        Array(state.guestAddresses.sightings).filter { !$0.key.isHeard }
+        Array(state.guestAddresses.networkSightingCounts).filter { !$0.key.isHeard }
             + state.links.values.flatMap(\.networkSightings).map { (key: $0, value: 1) }
     }
 
     /// The networks inferred from addresses that are known only from traffic, with a count for
     /// each.
     private var heardSightings: Sightings {
-        Array(state.guestAddresses.sightings).filter(\.key.isHeard)
+        Array(state.guestAddresses.networkSightingCounts).filter(\.key.isHeard)
     }
 
     /// Merges sightings with the same source, port and tag. They are sorted by source, and then
@@ -155,7 +157,7 @@ extension NetworkResolver {
     }
 
     private func resolve(_ pool: ClaimPool, _ sightings: Sightings) -> KnownNetwork {
-        var known = stated(pool)
+        var known = configured(pool)
         let configured = known.network
         let vnets = state.sdn.layout.vnets
         let seen = Self.ranked(sightings, of: pool)
@@ -166,80 +168,85 @@ extension NetworkResolver {
                 })
         known.untaggedPorts = known.ports.filter { vnets[$0.bridge]?.vlan == $0.vlan }
             .union(seen.filter { $0.tag == nil }.compactMap(\.port))
-        known.isPlaced =
+        known.hasKnownPorts =
             configured.vlan != nil && !configured.bridges.isEmpty
             || sightings.contains {
                 $0.key.port != nil && !$0.key.isHeard && $0.key.source != .trunk
             }
-        Self.learn(from: sightings, &known)
+        Self.inferMissingFields(from: sightings, &known)
         known.likelyGateways = known.network.likelyGateways
-        if pool.subnet.isOneNetwork, known.neighbour == nil || known.network.gateways.isEmpty {
+        if pool.subnet.fitsOneLink, known.nicTemplate == nil || known.network.gateways.isEmpty {
             let others = sightingsWithAnyNetmask(in: pool)
             // A mapping's prefix may be a range around several networks.
             let isOneLink =
-                Set(others.map(\.key.port)).count == 1 && state.innerNumbers(of: pool).isEmpty
-            if known.hasStatedPrefix || isOneLink { Self.learn(from: others, &known) }
+                Set(others.map(\.key.port)).count == 1
+                && state.nestedNetworkRanges(of: pool).isEmpty
+            if known.hasConfiguredPrefix || isOneLink {
+                Self.inferMissingFields(from: others, &known)
+            }
         }
         return known
     }
 
     /// Fills in missing bridges, VLAN and gateway from what most hosts and guests in the network
     /// use.
-    private static func learn(from sightings: Sightings, _ known: inout KnownNetwork) {
+    private static func inferMissingFields(from sightings: Sightings, _ known: inout KnownNetwork) {
         let seen = ranked(sightings, of: known.network.pool)
-        let neighbours = seen.filter(known.network.admits)
-        var shown = Network(known.network.prefix)
+        let templates = seen.filter(known.network.isConsistent)
+        var inferred = Network(known.network.prefix)
         if known.network.bridges.isEmpty {
             var listed: Set<String> = []
-            shown.bridges = (neighbours + seen).compactMap(\.port?.bridge).filter {
+            inferred.bridges = (templates + seen).compactMap(\.port?.bridge).filter {
                 listed.insert($0).inserted
             }
-            shown.vlan = seen.first?.port?.vlan
+            inferred.vlan = seen.first?.port?.vlan
         } else if known.origins[.bridge] == .command {
-            shown.vlan = neighbours.first?.port?.vlan
+            inferred.vlan = templates.first?.port?.vlan
         }
         let gateways = Dictionary(
             sightings.compactMap { one in one.key.gateway.map { ($0, one.value) } },
             uniquingKeysWith: +)
-        shown.gateways =
+        inferred.gateways =
             gateways.min { (-$0.value, $0.key) < (-$1.value, $1.key) }.map { [$0.key] } ?? []
-        known.fill(from: shown, .seen)
-        known.neighbour = known.neighbour ?? neighbours.first
+        known.fill(from: inferred, .seen)
+        known.nicTemplate = known.nicTemplate ?? templates.first
     }
 
     private func guestNumbers(in pool: ClaimPool) -> [ClosedRange<UInt128>] {
-        state.guestAddresses.living.numbers(in: pool.space).runs(in: pool.subnet.numbers)
+        state.guestAddresses.existing.numbers(in: pool.space).runs(in: pool.subnet.numbers)
     }
 
     /// Returns sightings from the hosts and guests with an address in the network, whatever their
     /// netmask. Addresses in a nested declared network are skipped, since they belong to that one.
     private func sightingsWithAnyNetmask(in pool: ClaimPool) -> Sightings {
-        let inner = state.innerNumbers(of: pool)
-        let isOwn = { (number: UInt128) in !inner.contains { $0.contains(number) } }
-        var found = guestNumbers(in: pool).joined().prefix(Self.sampleLimit).filter(isOwn).flatMap {
-            number in
-            let address = ScopedAddress(pool.space.address(number), in: pool.routingDomain)
-            let guest = state.guests(using: address).first.flatMap { state.guests[$0]?.guest }
-            return guest?.interfaces.compactMap { $0.sighting(of: address, in: pool.subnet) } ?? []
-        }
+        let nested = state.nestedNetworkRanges(of: pool)
+        let isOutsideNested = { (number: UInt128) in !nested.contains { $0.contains(number) } }
+        var found = guestNumbers(in: pool).joined().prefix(Self.sampleLimit).filter(isOutsideNested)
+            .flatMap {
+                number in
+                let address = ScopedAddress(pool.space.address(number), in: pool.routingDomain)
+                let guest = state.guests(using: address).first.flatMap { state.guests[$0]?.guest }
+                return guest?.interfaces.compactMap { $0.sighting(of: address, in: pool.subnet) }
+                    ?? []
+            }
         let hosts = state.hostAddresses.filter {
             pool.routingDomain == .global && pool.subnet.contains($0.key.address)
         }
         found += Set(hosts.values).flatMap { state.links[$0]?.networkSightings ?? [] }
-            .filter { $0.lies(in: pool) && isOwn($0.pool.subnet.network.number) }
+            .filter { $0.isContained(in: pool) && isOutsideNested($0.pool.subnet.network.number) }
         return found.map { sighting in
-            var near = sighting
-            near.gateway = sighting.gateway.flatMap {
+            var adjusted = sighting
+            adjusted.gateway = sighting.gateway.flatMap {
                 pool.subnet.contains($0) || $0.isLinkLocal ? $0 : nil
             }
-            return (near, 1)
+            return (adjusted, 1)
         }
     }
 }
 
 extension Network {
     /// Whether a sighting agrees with the bridges and the VLAN that the network names.
-    fileprivate func admits(_ sighting: NetworkSighting) -> Bool {
+    fileprivate func isConsistent(with sighting: NetworkSighting) -> Bool {
         guard let port = sighting.port else { return false }
         return (bridges.isEmpty || bridges.contains(port.bridge))
             && (vlan == nil || vlan == port.vlan)

@@ -1,7 +1,7 @@
 package import Inventory
 
 /// The network settings that exist only in this host's settings file and are not replicated.
-package struct NetworkFile: Sendable {
+package struct LocalNetworkSettings: Sendable {
     /// The file with the sections and mappings, for messages.
     package var path = "the settings file"
     /// The networks of `smart_proxy.networks`.
@@ -14,66 +14,66 @@ package struct NetworkFile: Sendable {
 
 /// Merges all sources of information about a network into one `KnownNetwork`.
 ///
-/// The `stated` methods use only what is configured, and are cheap. The subscript, `all` and
+/// The `configured` methods use only what is configured, and are cheap. The subscript, `all` and
 /// `listed` add what is observed on hosts and guests.
 package struct NetworkResolver {
     let state: ReplicatedState
-    package let file: NetworkFile
+    package let file: LocalNetworkSettings
 
     /// Do not keep the resolver for long: it retains a copy of the state.
-    package init(_ state: ReplicatedState, file: NetworkFile) {
+    package init(_ state: ReplicatedState, file: LocalNetworkSettings) {
         self.state = state
         self.file = file
     }
 
-    var table: StatedNetworks { state.statedNetworks }
+    var table: ConfiguredNetworks { state.configuredNetworks }
 
     /// Returns a network as the settings, commands and SDN configure it. An unknown network is
     /// returned with just its prefix.
-    package func stated(_ pool: ClaimPool) -> KnownNetwork {
+    package func configured(_ pool: ClaimPool) -> KnownNetwork {
         var known = KnownNetwork(network: Network(pool.subnet, in: pool.routingDomain))
         known.command = table.command(for: pool)
         var source: KnownNetwork.Origin?
         if var section = table.sections[pool] {
             // The file does not know the routing domain of the section's bridge.
-            let written =
+            let filePool =
                 table.sections[ClaimPool(pool.subnet)] == nil ? ClaimPool(pool.subnet) : pool
-            section.probes = file.probes[pool] ?? file.probes[written]
+            section.probes = file.probes[pool] ?? file.probes[filePool]
             known.fill(from: section, .section)
             source = .section
         }
-        if let configured = table[pool] {
-            known.fill(from: configured, .command)
-            if !configured.isAmendment { source = source ?? .command }
+        if let declared = table[pool] {
+            known.fill(from: declared, .command)
+            if !declared.isAmendment { source = source ?? .command }
         }
         if source == nil, let own = file.foreman.first(where: { $0.pool == pool }) {
             known.fill(from: own, .foreman)
             source = .foreman
         }
         known.isDeclared = source != nil
-        addSubnet(to: &known)
+        addSDNSubnet(to: &known)
         addNames(to: &known)
         known.origins[.prefix] = source ?? undeclaredSource(of: known)
         return known
     }
 
     /// The networks that the settings or commands mention; sorted.
-    package func stated() -> [KnownNetwork] {
-        Set((table.all + file.foreman).map(\.pool) + table.mappedPools).sorted().map(stated)
+    package func configured() -> [KnownNetwork] {
+        Set((table.all + file.foreman).map(\.pool) + table.mappedPools).sorted().map(configured)
     }
 
     /// Returns the networks from the settings or commands that overlap `pool`, sorted.
-    package func stated(overlapping pool: ClaimPool) -> [KnownNetwork] {
-        let configured =
+    package func configured(overlapping pool: ClaimPool) -> [KnownNetwork] {
+        let declared =
             table.index.overlapping(pool) + file.foreman.filter { $0.pool.overlaps(pool) }
-        return Set(configured.map(\.pool) + table.mappedIndex.overlapping(pool)).sorted().map(
-            stated)
+        return Set(declared.map(\.pool) + table.mappedIndex.overlapping(pool)).sorted().map(
+            configured)
     }
 
     /// Returns the networks from the settings or commands that contain an address, sorted.
-    package func stated(around address: ScopedAddress) -> [KnownNetwork] {
+    package func configured(around address: ScopedAddress) -> [KnownNetwork] {
         CIDR(address.address, prefixLength: address.address.bitWidth)
-            .map { stated(overlapping: ClaimPool($0, in: address.routingDomain)) } ?? []
+            .map { configured(overlapping: ClaimPool($0, in: address.routingDomain)) } ?? []
     }
 
     /// Returns the routing domains in which a declared or mapped network contains the address.
@@ -91,33 +91,36 @@ package struct NetworkResolver {
 
     private func undeclaredSource(of known: KnownNetwork) -> KnownNetwork.Origin {
         let prefix = known.network.prefix
-        if known.isSubnet { return .sdn }
+        if known.isSDNSubnet { return .sdn }
         if (known.command?.replacedPrefix ?? prefix) != prefix { return .command }
         return known.mapping?.networks.contains(prefix) == true ? .mapping : .seen
     }
 
     /// Fills in values from the Proxmox SDN subnet with the same prefix. If the network lists
     /// bridges, values from subnets on other vnets are ignored.
-    private func addSubnet(to known: inout KnownNetwork) {
+    private func addSDNSubnet(to known: inout KnownNetwork) {
         let pool = known.network.pool
         let bridges = known.network.bridges
         let subnets = state.sdn.networkIndex.overlapping(pool).filter { $0.pool == pool }
-        known.isSubnet = !subnets.isEmpty
-        let own = subnets.first { bridges.isEmpty || $0.bridges.contains(where: bridges.contains) }
-        guard let own else { return }
-        known.fill(from: own, .sdn)
+        known.isSDNSubnet = !subnets.isEmpty
+        let subnet = subnets.first {
+            bridges.isEmpty || $0.bridges.contains(where: bridges.contains)
+        }
+        guard let subnet else { return }
+        known.fill(from: subnet, .sdn)
         // Proxmox serves the subnet's DHCP ranges even if other ranges are configured in pipam.
         let present = known.network.dhcpRanges
-        known.network.dhcpRanges += own.dhcpRanges.filter { !present.contains($0) }
+        known.network.dhcpRanges += subnet.dhcpRanges.filter { !present.contains($0) }
     }
 
     private func addNames(to known: inout KnownNetwork) {
         let pool = known.network.pool
         let command = known.command
-        let first = state.published(ScopedAddress(pool.subnet.network, in: pool.routingDomain))
+        let first = state.publishedAddress(
+            for: ScopedAddress(pool.subnet.network, in: pool.routingDomain))
         var domain = state.settings.naming.mapping(for: first)?.domain
         known.isMapped = domain != nil || table.mappedIndex.hasPool(inside: pool)
-        known.isNamedAsWhole = table.mappedIndex.overlapping(pool).contains(pool)
+        known.hasOwnDomain = table.mappedIndex.overlapping(pool).contains(pool)
         known.mapping =
             ([pool] + (command?.replacedPools ?? [])).compactMap(table.fileMapping).first
         let isCovered = table.mappedIndex.overlapping(pool).contains {
@@ -131,15 +134,16 @@ package struct NetworkResolver {
             known.mapping = nil
         }
         let isOverruled = known.mapping.map {
-            $0.networks.contains(pool.subnet) && !($0.isPlain && command?.replacedPrefix != nil)
+            $0.networks.contains(pool.subnet)
+                && !($0.hasOnlyDefaults && command?.replacedPrefix != nil)
         }
-        if let names = command?.names, names != .unsaid, isOverruled != true {
+        if let names = command?.names, names != .unspecified, isOverruled != true {
             known.names = names
             known.namesOrigin = .command
         } else if let domain {
-            let isFiled = state.givenSettings.naming.mappings.contains { $0.domain == domain }
+            let isInFile = state.configuredSettings.naming.mappings.contains { $0.domain == domain }
             known.names = .inDomain(domain)
-            known.namesOrigin = isFiled ? .mapping : .command
+            known.namesOrigin = isInFile ? .mapping : .command
         }
     }
 }

@@ -23,7 +23,7 @@ struct NetworkSighting: Hashable, Sendable {
     /// network.
     var isHeard = false
 
-    func lies(in outer: ClaimPool) -> Bool {
+    func isContained(in outer: ClaimPool) -> Bool {
         outer.routingDomain == pool.routingDomain && outer.subnet.contains(pool.subnet)
     }
 }
@@ -47,13 +47,13 @@ extension GuestInterface {
 
     private func sighting(of found: GuestAddress, in prefix: CIDR) -> NetworkSighting {
         let isHeard = found.origin == .heard
-        let inner = isHeard ? heard.first { $0.address == found.address.address }?.tag : nil
+        let innerTag = isHeard ? heard.first { $0.address == found.address.address }?.tag : nil
         let isTrunk = NICName.isVLAN(found.device) && configuredTag == nil
         return NetworkSighting(
             pool: ClaimPool(prefix, in: routingDomain),
             source: isTrunk ? .trunk : hasUplink == false ? .isolatedGuest : .guest,
-            port: bridge.map { .init(bridge: $0, vlan: inner ?? vlan) },
-            tag: inner ?? configuredTag,
+            port: bridge.map { .init(bridge: $0, vlan: innerTag ?? vlan) },
+            tag: innerTag ?? configuredTag,
             gateway: isHeard ? nil : gateways.first { $0.family == prefix.network.family },
             isHeard: isHeard)
     }
@@ -91,12 +91,12 @@ extension GuestAddress {
     /// because its own may have come from a large mapped range.
     fileprivate var inferredNetwork: CIDR? {
         guard origin != .heard || address.prefixLength == 128 else {
-            let usual = address.address.family.usualPrefixLength
-            return CIDR(address.address, prefixLength: max(address.prefixLength, usual))
+            let defaultLength = address.address.family.usualPrefixLength
+            return CIDR(address.address, prefixLength: max(address.prefixLength, defaultLength))
         }
         let isLeased = (origin.isObserved || origin == .heard) && address.prefixLength == 128
-        let shown = isLeased ? InterfaceAddress(address.address, prefixLength: 64) : address
-        return shown?.impliesSubnet == true ? shown?.network : nil
+        let inferred = isLeased ? InterfaceAddress(address.address, prefixLength: 64) : address
+        return inferred?.impliesSubnet == true ? inferred?.network : nil
     }
 }
 

@@ -14,14 +14,14 @@ package struct NetworkUsage: Sendable {
     /// Addresses with a use other than a range, in order.
     private let used: [ClosedRange<UInt128>]
     /// The addresses of destroyed guests, which are listed but can be claimed.
-    private let left: [ClosedRange<UInt128>]
+    private let ofDestroyedGuests: [ClosedRange<UInt128>]
     /// The DHCP and reserved ranges, and the network and broadcast addresses, that claims avoid.
-    private let kept: [(range: AddressRange, use: AddressUse)]
+    private let reservedRanges: [(range: AddressRange, use: AddressUse)]
     /// The addresses that are not available: those never given to a claim, and those where a device
     /// or something behind a guest was seen.
-    private let taken: [ClosedRange<UInt128>]
+    private let unavailable: [ClosedRange<UInt128>]
     /// The ranges and subnets that others hold at IPAM servers.
-    private let heldRanges: [ClosedRange<UInt128>]
+    private let foreignRanges: [ClosedRange<UInt128>]
     /// How many addresses guests have.
     package let guestCount: UInt128
 
@@ -39,22 +39,24 @@ package struct NetworkUsage: Sendable {
         self.network = network
         let pool = network.pool
         let table = state.addressTable
-        let own = (network.gateways + network.nameServers).filter(network.prefix.contains)
+        let infrastructure = (network.gateways + network.nameServers).filter(
+            network.prefix.contains)
         let numbers = { (addresses: [IPAddress]) in addresses.map { $0.number...$0.number } }
         let others = held.map { $0.lowerBound.number...$0.upperBound.number }
-        heldRanges = others.filter { $0.lowerBound < $0.upperBound }
-        let singles = numbers(own) + others.filter { $0.lowerBound == $0.upperBound }
-        used = TakenNumbers(usedIn: pool, of: table, seen: seen, besides: singles).runs
-        let inner = state.innerNumbers(of: pool, choosingIn: network.ranges.map(\.numbers))
-        let spared = numbers(own + known.likelyGateways) + inner + others
-        taken =
-            TakenNumbers(
-                forClaimsIn: pool, of: table, resort: .last, seen: seen, besides: spared
+        foreignRanges = others.filter { $0.lowerBound < $0.upperBound }
+        let singles = numbers(infrastructure) + others.filter { $0.lowerBound == $0.upperBound }
+        used = UnavailableAddresses(usedIn: pool, of: table, seen: seen, besides: singles).runs
+        let nested = state.nestedNetworkRanges(of: pool, choosingIn: network.ranges.map(\.numbers))
+        let excluded = numbers(infrastructure + known.likelyGateways) + nested + others
+        unavailable =
+            UnavailableAddresses(
+                forClaimsIn: pool, of: table, resort: .formerlyUsed, seen: seen, besides: excluded
             ).runs
         guestCount = Self.count(
-            state.guestAddresses.living.numbers(in: pool.space).runs(in: pool.subnet.numbers))
-        left = state.guestAddresses.destroyed.numbers(in: pool.space).runs(in: pool.subnet.numbers)
-        kept = state.declaredNetworks(overlapping: pool).flatMap(table.rangeUses)
+            state.guestAddresses.existing.numbers(in: pool.space).runs(in: pool.subnet.numbers))
+        ofDestroyedGuests = state.guestAddresses.destroyed.numbers(in: pool.space).runs(
+            in: pool.subnet.numbers)
+        reservedRanges = state.declaredNetworks(overlapping: pool).flatMap(table.rangeUses)
     }
 
     /// The number of usable host addresses in the network.
@@ -68,7 +70,7 @@ package struct NetworkUsage: Sendable {
         let hosts = network.prefix.hostNumbers
         let ranges = (network.ranges.isEmpty ? [hosts] : network.ranges.map(\.numbers))
         return ranges.joined(within: hosts).reduce(0) { count, range in
-            count + Self.count([range]) - Self.count(taken.joined(within: range))
+            count + Self.count([range]) - Self.count(unavailable.joined(within: range))
         }
     }
 
@@ -83,29 +85,29 @@ package struct NetworkUsage: Sendable {
     package func rows(from start: IPAddress?, limit: Int) -> (rows: [Row], next: IPAddress?) {
         let space = network.pool.space
         let hosts = network.prefix.hostNumbers
-        var shown = (used + left).joined(within: hosts)[...]
+        var listed = (used + ofDestroyedGuests).joined(within: hosts)[...]
         var number = max(hosts.lowerBound, start?.number ?? 0)
         var rows: [Row] = []
-        let ranges = kept.map(\.range.numbers)
-        var ahead = ranges.indices.sorted { ranges[$0].lowerBound < ranges[$1].lowerBound }[...]
-        var around: [Int] = []
-        let ends: [UInt128] = (ranges + heldRanges + network.ranges.map(\.numbers)).flatMap {
+        let ranges = reservedRanges.map(\.range.numbers)
+        var upcoming = ranges.indices.sorted { ranges[$0].lowerBound < ranges[$1].lowerBound }[...]
+        var enclosing: [Int] = []
+        let ends: [UInt128] = (ranges + foreignRanges + network.ranges.map(\.numbers)).flatMap {
             [$0.lowerBound > 0 ? $0.lowerBound - 1 : .max, $0.upperBound]
         }
         var borders = ends.sorted()[...]
         while number <= hosts.upperBound {
             guard rows.count < limit else { return (rows, space.address(number)) }
-            shown = shown.drop { $0.upperBound < number }
+            listed = listed.drop { $0.upperBound < number }
             var last = number
-            if shown.first?.contains(number) ?? false {
+            if listed.first?.contains(number) ?? false {
                 rows.append(.address(ScopedAddress(space.address(number), in: space.routingDomain)))
             } else {
-                let begun = ahead.prefix { ranges[$0].lowerBound <= number }
-                ahead = ahead.dropFirst(begun.count)
-                around = (around + begun).filter { ranges[$0].upperBound >= number }
-                let inside = around.min().map { kept[$0] }
+                let started = upcoming.prefix { ranges[$0].lowerBound <= number }
+                upcoming = upcoming.dropFirst(started.count)
+                enclosing = (enclosing + started).filter { ranges[$0].upperBound >= number }
+                let inside = enclosing.min().map { reservedRanges[$0] }
                 borders = borders.drop { $0 < number }
-                let end = shown.first.map { $0.lowerBound - 1 } ?? hosts.upperBound
+                let end = listed.first.map { $0.lowerBound - 1 } ?? hosts.upperBound
                 last = min(end, borders.first ?? end)
                 let gap = AddressRange(first: space.address(number), last: space.address(last))
                 rows += gap.map { [.gap($0, kept: inside?.use)] } ?? []
@@ -119,12 +121,12 @@ package struct NetworkUsage: Sendable {
 
 extension Network {
     /// The fewest host bits at which a network's first and last addresses are spared for a router.
-    private static let leastHostBits = 4
+    private static let minHostBits = 4
 
     /// The first and the last address, where most networks have their router, if nothing is known
     /// of this one's. Claims are not given them.
     var likelyGateways: [IPAddress] {
-        let isLarge = prefix.network.bitWidth - prefix.prefixLength >= Self.leastHostBits
+        let isLarge = prefix.network.bitWidth - prefix.prefixLength >= Self.minHostBits
         return isLarge && ranges.isEmpty && gateways.isEmpty ? pool.ends : []
     }
 }
@@ -137,9 +139,9 @@ extension ReplicatedState {
         func add(_ addresses: some Sequence<ScopedAddress>) {
             found.formUnion(addresses.lazy.filter { !$0.address.isLinkLocal }.filter(isWanted))
         }
-        add(guestAddresses.living.all.lazy.map(\.key))
+        add(guestAddresses.existing.all.lazy.map(\.key))
         add(guestAddresses.missing.all.lazy.map(\.key))
-        add(guestAddresses.next.all.lazy.map(\.key))
+        add(guestAddresses.atNextStart.all.lazy.map(\.key))
         add(guestAddresses.destroyed.all.lazy.map(\.key))
         add(claims.lazy.map(\.scopedAddress))
         add(entries.all.keys)
@@ -155,9 +157,9 @@ extension ReplicatedState {
         add(hostAddresses.keys)
         add(furtherHostAddresses.keys)
         add(sdn.addresses.all.lazy.map(\.key).filter(addressTable.hasSDNEntry))
-        add(guestAddresses.gateways.keys)
+        add(guestAddresses.gatewayCounts.keys)
         add(links.values.flatMap(\.routers).map { ScopedAddress($0) })
-        for network in statedNetworks.all + sdn.networks {
+        for network in configuredNetworks.all + sdn.networks {
             add(network.gateways.map { ScopedAddress($0, in: network.routingDomain) })
         }
         return found.sorted()

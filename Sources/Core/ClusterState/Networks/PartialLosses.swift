@@ -8,13 +8,13 @@ package struct PartialLosses: Sendable {
     package private(set) var addresses: [DomainName: Set<IPAddress>] = [:]
     /// The networks of the other IP version that keep these names, each with the domain that the
     /// lost addresses get; `nil` if they get none.
-    package private(set) var leftBehind: [ClaimPool: DomainName?] = [:]
+    package private(set) var unchangedPartners: [ClaimPool: DomainName?] = [:]
 
     /// Computes the losses by comparing each guest's records before and after the change.
     ///
     /// - Parameter state: before the change.
     package init(by change: NetworkChange, in state: ReplicatedState) {
-        let naming = state.givenSettings.applying(change).joined.naming
+        let naming = state.configuredSettings.applying(change).withAddedNetworksMerged.naming
         guard naming != state.settings.naming else { return }
         for (id, entry) in state.guests where entry.goneAtSeconds == nil {
             let before = state.zones.hostClaims(of: id)
@@ -33,7 +33,8 @@ package struct PartialLosses: Sendable {
         }
     }
 
-    /// Adds one network of a dual-stack pair to `leftBehind` if the other one's address is lost.
+    /// Adds one network of a dual-stack pair to `unchangedPartners` if the other one's address is
+    /// lost.
     ///
     /// - Parameter claims: those of the guest after the change.
     private mutating func recordChange(
@@ -48,7 +49,7 @@ package struct PartialLosses: Sendable {
             let domain = named.flatMap { naming.mapping(for: $0)?.domain }
             // A name with only an A record works for everybody.
             guard domain != nil || address.isIPv4 else { continue }
-            leftBehind.updateValue(domain, forKey: other)
+            unchangedPartners.updateValue(domain, forKey: other)
         }
     }
 }

@@ -10,50 +10,51 @@ extension ReplicatedState {
     /// Clocks that differ by no more than this count as equal.
     static let clockToleranceSeconds: UInt64 = 60
     /// The largest forward step of the leader's time that does not count as a clock jump.
-    static let leapSeconds = clockLeadSeconds + advanceIntervalSeconds
+    static let clockJumpSeconds = clockLeadSeconds + advanceIntervalSeconds
     /// The end of the year 9999; later times are cut to it.
-    private static let latestSeconds: UInt64 = 253_402_300_799
+    private static let maxSeconds: UInt64 = 253_402_300_799
 
     /// When the leader has to propose `advance`, in seconds since 1970.
     package var nextAdvanceSeconds: UInt64 {
-        min(nextDueSeconds ?? .max, advancedSeconds.adding(Self.advanceIntervalSeconds))
+        min(nextDueSeconds ?? .max, leaderClockSeconds.adding(Self.advanceIntervalSeconds))
     }
 
     /// When a voter has to propose something, if only `reportMember`, so that the others know its
     /// time; `nil` for one that does not vote.
     package func nextReportSeconds(of node: NodeID) -> UInt64? {
         guard let member = members[node], member.isVoter else { return nil }
-        return member.heardSeconds.adding(Self.advanceIntervalSeconds)
+        return member.lastProposalSeconds.adding(Self.advanceIntervalSeconds)
     }
 
     /// Whether a voter must report its time: the report is due, or its last time was far ahead.
     package func isReportDue(from node: NodeID, atSeconds now: UInt64) -> Bool {
         guard let due = nextReportSeconds(of: node) else { return false }
-        return due <= now || due > now.adding(Self.leapSeconds)
+        return due <= now || due > now.adding(Self.clockJumpSeconds)
     }
 
     /// Records the time that a command carries. Serials and stamps are made from it; nothing
     /// expires by it.
-    mutating func moveClock(to seconds: UInt64) {
+    mutating func recordCommandTime(seconds: UInt64) {
         // Before the cluster was founded there is nothing to compare with.
-        let limit = cluster == nil ? seconds : advancedSeconds.adding(Self.clockLeadSeconds)
-        clockSeconds = max(clockSeconds, min(seconds, limit, Self.latestSeconds))
+        let limit = cluster == nil ? seconds : leaderClockSeconds.adding(Self.clockLeadSeconds)
+        clockSeconds = max(clockSeconds, min(seconds, limit, Self.maxSeconds))
     }
 
     /// Records the leader's time. It is cut to `clockLeadSeconds` after the time that most of the
     /// voters have reported, so that it is checked even after all hosts were off for a long time.
-    mutating func advance(to seconds: UInt64) {
+    mutating func advanceLeaderClock(to seconds: UInt64) {
         let limit = majoritySeconds.map { $0.adding(Self.clockLeadSeconds) } ?? seconds
-        if min(seconds, limit) > advancedSeconds.adding(Self.leapSeconds) {
-            beforeLeapSeconds = advancedSeconds
+        if min(seconds, limit) > leaderClockSeconds.adding(Self.clockJumpSeconds) {
+            beforeClockJumpSeconds = leaderClockSeconds
         }
         advanceClockUnchecked(min(seconds, limit))
     }
 
-    /// Advances `advancedSeconds` and `clockSeconds` without checking against the voters' clocks.
+    /// Advances `leaderClockSeconds` and `clockSeconds` without checking against the voters'
+    /// clocks.
     mutating func advanceClockUnchecked(_ seconds: UInt64) {
-        advancedSeconds = max(advancedSeconds, min(seconds, Self.latestSeconds))
-        clockSeconds = max(clockSeconds, advancedSeconds)
+        leaderClockSeconds = max(leaderClockSeconds, min(seconds, Self.maxSeconds))
+        clockSeconds = max(clockSeconds, leaderClockSeconds)
     }
 
     /// How many seconds a member's clock is ahead of those of most voters, negative if it is
@@ -67,7 +68,7 @@ extension ReplicatedState {
         of node: NodeID?, atSeconds seconds: UInt64, isCurrent: Bool
     ) -> Int64 {
         let isAlone = voters.count < 2
-        guard isCurrent, !isAlone, let agreed = othersSeconds(than: node) else {
+        guard isCurrent, !isAlone, let agreed = referenceSeconds(for: node) else {
             // `clockSeconds` may itself be ahead, by as much as another clock was allowed to move
             // it.
             let tolerance = Self.clockToleranceSeconds + (isAlone ? 0 : Self.clockLeadSeconds)
@@ -82,19 +83,19 @@ extension ReplicatedState {
     }
 
     /// The time to compare a clock with; of two voters, that of the other one.
-    private func othersSeconds(than node: NodeID?) -> UInt64? {
+    private func referenceSeconds(for node: NodeID?) -> UInt64? {
         guard voters.count == 2, let own = node.flatMap({ members[$0] }), own.isVoter else {
             return majoritySeconds
         }
-        return members.values.first { $0.isVoter && $0.node != own.node }?.heardSeconds
+        return members.values.first { $0.isVoter && $0.node != own.node }?.lastProposalSeconds
     }
 
     /// The time that most of the voters have reached, by their own clocks; `nil` without members.
     private var majoritySeconds: UInt64? {
         guard !members.isEmpty else { return nil }
-        let heard = Dictionary(
-            members.values.map { ($0.replica, $0.heardSeconds) }, uniquingKeysWith: max)
-        let times = voters.map { heard[$0] ?? 0 }.sorted(by: >)
+        let reported = Dictionary(
+            members.values.map { ($0.replica, $0.lastProposalSeconds) }, uniquingKeysWith: max)
+        let times = voters.map { reported[$0] ?? 0 }.sorted(by: >)
         return times.isEmpty ? nil : times[times.count / 2]
     }
 }
@@ -102,7 +103,7 @@ extension ReplicatedState {
 extension UInt64 {
     /// The sum, or the largest number if it would overflow: times come from other nodes.
     func adding(_ other: UInt64) -> UInt64 {
-        let (sum, isOver) = addingReportingOverflow(other)
-        return isOver ? .max : sum
+        let (sum, overflows) = addingReportingOverflow(other)
+        return overflows ? .max : sum
     }
 }

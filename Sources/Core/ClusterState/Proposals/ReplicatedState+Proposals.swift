@@ -17,7 +17,7 @@ extension ReplicatedState {
         by execute: (inout Self, Command, NodeID) -> CommandResult = { $0.execute($1, by: $2) }
     ) throws(ClusterStateError) -> Applied {
         for command in proposal.commands {
-            try check(command)
+            try checkLevel(command)
         }
         try skip(to: index)
         var applied = Applied(
@@ -31,7 +31,7 @@ extension ReplicatedState {
             applied.outcomes = entry.outcomes
         case .apply:
             for command in proposal.commands {
-                recordProposal(command, of: proposal.node)
+                recordProposerTime(command, of: proposal.node)
                 let (outcome, changes) = execute(&self, command, proposal.node)
                 applied.steps.append(.init(command: command, outcome: outcome, changes: changes))
             }
@@ -39,21 +39,21 @@ extension ReplicatedState {
             applied.outcomes = applied.steps.map(\.outcome)
             // There is no ledger if the proposer was removed meanwhile: nobody will ask for the
             // outcome.
-            ledgers[proposal.node]?.entries[proposal.sequence] = ProposalLedger.Entry(
+            proposalLedgers[proposal.node]?.entries[proposal.sequence] = ProposalLedger.Entry(
                 index: index, outcomes: applied.outcomes)
         }
         return applied
     }
 
     /// The highest incarnation under which a node has proposed.
-    package func incarnation(of node: NodeID) -> UInt64? { ledgers[node]?.incarnation }
+    package func incarnation(of node: NodeID) -> UInt64? { proposalLedgers[node]?.incarnation }
 
     /// Records an entry of the log that has no commands.
     ///
     /// Throws if it was applied already.
     package mutating func skip(to index: UInt64) throws(ClusterStateError) {
         guard index > self.index else {
-            throw .misplaced(index: index, after: self.index)
+            throw .outOfOrder(index: index, after: self.index)
         }
         self.index = index
     }
@@ -67,14 +67,14 @@ extension ReplicatedState {
             }
         }
         // In place: a second reference would have the entries copied.
-        return ledgers[
+        return proposalLedgers[
             proposal.node, default: ProposalLedger(incarnation: proposal.incarnation)
         ].admit(proposal)
     }
 
     /// Records when the proposer was heard, and moves the state's clock.
-    private mutating func recordProposal(_ command: Command, of node: NodeID) {
-        members[node]?.heardSeconds = command.timeSeconds
-        moveClock(to: command.timeSeconds)
+    private mutating func recordProposerTime(_ command: Command, of node: NodeID) {
+        members[node]?.lastProposalSeconds = command.timeSeconds
+        recordCommandTime(seconds: command.timeSeconds)
     }
 }

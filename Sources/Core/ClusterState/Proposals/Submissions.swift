@@ -151,8 +151,8 @@ extension Submissions {
         var actions: [Action] = []
         for sequence in entries.keys.sorted() {
             guard let entry = entries[sequence] else { continue }
-            let mayGo = entry.nextAttempt == nil && !(entry.isOrdered && isBlocked)
-            if mayGo { actions.append(propose(sequence, nowTicks)) }
+            let isReady = entry.nextAttempt == nil && !(entry.isOrdered && isBlocked)
+            if isReady { actions.append(propose(sequence, nowTicks)) }
             isBlocked = isBlocked || entry.isOrdered
         }
         return actions

@@ -14,7 +14,7 @@ package struct EndedReservation: Hashable, Sendable {
     package let outsideHolders: OutsideHolders
 
     /// How long the MAC address may come back.
-    package static let lifeSeconds: UInt64 = 600
+    package static let lifetimeSeconds: UInt64 = 600
     /// The most that are remembered; those that ended first are forgotten.
     static let limit = 10_000
     /// The most `OutsideHolders` that are remembered of one address.
@@ -23,11 +23,11 @@ package struct EndedReservation: Hashable, Sendable {
     static let useLimit = 4_096
 
     func hasExpired(atSeconds seconds: UInt64) -> Bool {
-        endedAtSeconds.adding(Self.lifeSeconds) <= seconds
+        endedAtSeconds.adding(Self.lifetimeSeconds) <= seconds
     }
 
     /// Whether the address had each of these uses before the reservation ended.
-    func knows(_ present: [AddressUse]) -> Bool {
+    func hadAll(_ present: [AddressUse]) -> Bool {
         let known = Set(uses)
         return present.allSatisfy { $0.fingerprint.map(known.contains) ?? false }
     }
@@ -49,11 +49,11 @@ package struct OutsideHolders: Hashable, Sendable {
     }
 
     /// Whether all of these holders are among them. Of two that look alike, both have to be.
-    package func include(_ holders: [String]) -> Bool {
-        var left = fingerprints
+    package func containsAll(_ holders: [String]) -> Bool {
+        var remaining = fingerprints
         for holder in holders {
-            guard let place = left.firstIndex(of: holder.fingerprint) else { return false }
-            left.remove(at: place)
+            guard let index = remaining.firstIndex(of: holder.fingerprint) else { return false }
+            remaining.remove(at: index)
         }
         return true
     }
@@ -94,6 +94,6 @@ struct EndedReservations: Sendable {
     }
 
     mutating func turnClockBack(to now: UInt64) {
-        for place in all.indices { all[place].endedAtSeconds = min(all[place].endedAtSeconds, now) }
+        for index in all.indices { all[index].endedAtSeconds = min(all[index].endedAtSeconds, now) }
     }
 }

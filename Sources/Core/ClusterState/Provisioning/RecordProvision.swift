@@ -27,7 +27,7 @@ package struct RecordProvision: Hashable, Sendable {
 }
 
 /// Who asked for the records of a provisioned host.
-package struct ProvisionNote: Hashable, Sendable {
+package struct ProvisionMetadata: Hashable, Sendable {
     package let requester: String
     /// The host's MAC address, from a claim on its address or a reservation; `nil` if there is
     /// none.

@@ -6,7 +6,9 @@ import Zones
 
 extension ReplicatedState {
     /// Who asked for a record set; `nil` if it was not made for a provisioned host.
-    package func provisionNote(of key: RecordSetKey) -> ProvisionNote? { provisionNotes[key] }
+    package func provisionMetadata(of key: RecordSetKey) -> ProvisionMetadata? {
+        provisionMetadata[key]
+    }
 }
 
 // MARK: - Commands
@@ -23,27 +25,29 @@ extension ReplicatedState {
             return .refused(.unknownZone(provision.key.owner))
         }
         guard let data = provision.data else { return removeProvisioned(provision.key) }
-        if let refusal = objection(to: data, at: provision.key) { return .refused(refusal) }
-        if isShown(data, at: provision.key) { return .done }
+        if let refusal = provisioningRefusal(of: data, at: provision.key) {
+            return .refused(refusal)
+        }
+        if isPublished(data, at: provision.key) { return .done }
         let former = zones.provisioned[provision.key] ?? []
         // Only SRV sets have several records. Of another type, the former record was not published.
         let records = provision.key.type == .srv ? former + [data] : [data]
-        provisionNotes[provision.key] = ProvisionNote(
-            requester: provision.requester, mac: mac(behind: provision.key, data),
+        provisionMetadata[provision.key] = ProvisionMetadata(
+            requester: provision.requester, mac: claimingMAC(for: provision.key, data),
             sinceSeconds: clockSeconds)
         zones.setProvisioned(records, at: provision.key, isRequested: true)
         return .done
     }
 
     /// Why a record cannot be made: the name has other records, or there are too many.
-    private func objection(to data: [UInt8], at key: RecordSetKey) -> Refusal? {
-        guard !isShown(data, at: key) else { return nil }
+    private func provisioningRefusal(of data: [UInt8], at key: RecordSetKey) -> Refusal? {
+        guard !isPublished(data, at: key) else { return nil }
         if key.type == .srv {
             let count = zones.provisioned[key]?.count ?? 0
             guard count < RecordProvision.recordLimit else {
                 return .recordsFull(limit: RecordProvision.recordLimit)
             }
-        } else if zones.set(key) != nil, !isLeft(key), !isOfSameHost(data, at: key) {
+        } else if zones.set(key) != nil, !isOfDestroyedGuests(key), !isOfSameHost(data, at: key) {
             return .recordsExist(.recordSet(key))
         }
         if zones.provisioningObstacle(at: key.owner, to: key.type) != nil {
@@ -51,7 +55,7 @@ extension ReplicatedState {
         }
         let excluding = ProvisionedRecords.types.first { type in
             let other = RecordSetKey(owner: key.owner, type: type)
-            return key.excludes(other) && zones.set(other) != nil && !isLeft(other)
+            return key.excludes(other) && zones.set(other) != nil && !isOfDestroyedGuests(other)
         }
         if let excluding {
             return .recordsExist(.recordSet(RecordSetKey(owner: key.owner, type: excluding)))
@@ -62,13 +66,13 @@ extension ReplicatedState {
     }
 
     /// Whether the record is already published, and not merely left over from a destroyed guest.
-    private func isShown(_ data: [UInt8], at key: RecordSetKey) -> Bool {
+    private func isPublished(_ data: [UInt8], at key: RecordSetKey) -> Bool {
         guard zones.set(key)?.data.contains(data) ?? false else { return false }
-        return zones.provisioned[key]?.contains(data) ?? false || !isLeft(key)
+        return zones.provisioned[key]?.contains(data) ?? false || !isOfDestroyedGuests(key)
     }
 
     /// Whether the record set belongs only to destroyed guests.
-    private func isLeft(_ key: RecordSetKey) -> Bool {
+    private func isOfDestroyedGuests(_ key: RecordSetKey) -> Bool {
         let guests = zones.occupants(of: key.owner, losingTo: key.type)
         return !guests.isEmpty && guests.allSatisfy { self.guests[$0]?.goneAtSeconds != nil }
     }
@@ -76,7 +80,7 @@ extension ReplicatedState {
     /// Whether the existing set belongs to the guest that the new record's address is reserved for,
     /// as when Foreman changes the name or address of a running host.
     private func isOfSameHost(_ data: [UInt8], at key: RecordSetKey) -> Bool {
-        guard rules.replay.sharesAddressTable, let mac = mac(behind: key, data) else {
+        guard rules.replay.sharesAddressTable, let mac = claimingMAC(for: key, data) else {
             return false
         }
         let occupants = zones.occupants(of: key.owner, losingTo: key.type)
@@ -84,21 +88,21 @@ extension ReplicatedState {
     }
 
     private mutating func removeProvisioned(_ key: RecordSetKey) -> Outcome {
-        guard provisionNotes[key] != nil else {
+        guard provisionMetadata[key] != nil else {
             // Records that were not made this way stay.
             return zones.set(key) == nil ? .refused(.noRecord(key)) : .done
         }
-        forgetProvisioned(key, isRequested: true)
+        deleteProvisioned(key, isRequested: true)
         return .done
     }
 
-    private mutating func forgetProvisioned(_ key: RecordSetKey, isRequested: Bool) {
-        provisionNotes[key] = nil
+    private mutating func deleteProvisioned(_ key: RecordSetKey, isRequested: Bool) {
+        provisionMetadata[key] = nil
         zones.setProvisioned(nil, at: key, isRequested: isRequested)
     }
 
     /// The MAC address that has a claim on the address in a record; `nil` if none has.
-    private func mac(behind key: RecordSetKey, _ data: [UInt8]) -> MACAddress? {
+    private func claimingMAC(for key: RecordSetKey, _ data: [UInt8]) -> MACAddress? {
         let address =
             key.type == .ptr
             ? IPAddress(reverseName: key.owner, by: rules) : IPAddress(octets: data)
@@ -114,7 +118,7 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     /// Notes a reservation's MAC address for the records that were made for the host before.
-    mutating func updateRecords(of reservation: Reservation) {
+    mutating func assignMACToRecords(of reservation: Reservation) {
         guard let mac = reservation.key.mac, reservation.pool.routingDomain == .global else {
             return
         }
@@ -126,28 +130,28 @@ extension ReplicatedState {
         if let name = reservation.hostName {
             keys.append(RecordSetKey(owner: name, type: type))
         }
-        for key in keys where provisionNotes[key] != nil { provisionNotes[key]?.mac = mac }
+        for key in keys where provisionMetadata[key] != nil { provisionMetadata[key]?.mac = mac }
     }
 
     /// Hands the records that were made for a host to the guest that it turns out to be: the one
     /// with its name, and with its address or MAC address. From then on they stay as long as the
     /// guest.
-    mutating func takeOver(by guest: Guest) {
-        guard !provisionNotes.isEmpty, guests[guest.id]?.goneAtSeconds == nil else { return }
+    mutating func transferProvisionedRecords(to guest: Guest) {
+        guard !provisionMetadata.isEmpty, guests[guest.id]?.goneAtSeconds == nil else { return }
         let macs = Set(guest.interfaces.compactMap(\.mac))
         for (name, address) in zones.hostClaims(of: guest.id) {
             let key = RecordSetKey(owner: name, type: address.recordType)
-            guard let note = provisionNotes[key], let data = zones.provisioned[key] else {
+            guard let metadata = provisionMetadata[key], let data = zones.provisioned[key] else {
                 continue
             }
-            let isSame = data.contains(address.octets) || note.mac.map(macs.contains) ?? false
+            let isSame = data.contains(address.octets) || metadata.mac.map(macs.contains) ?? false
             guard isSame, zones.obstacle(at: name, to: key.type) == nil else { continue }
-            forgetProvisioned(key, isRequested: false)
+            deleteProvisioned(key, isRequested: false)
             for former in data.compactMap({ IPAddress(octets: $0) }) {
                 guard let owner = zones.pointerOwner(of: former) else { continue }
-                let pointer = RecordSetKey(owner: owner, type: .ptr)
-                if zones.provisioned[pointer] == [name.wire] {
-                    forgetProvisioned(pointer, isRequested: false)
+                let ptr = RecordSetKey(owner: owner, type: .ptr)
+                if zones.provisioned[ptr] == [name.wire] {
+                    deleteProvisioned(ptr, isRequested: false)
                 }
             }
         }

@@ -17,7 +17,7 @@ extension ReplicatedState {
     }
 
     /// The reservations that a request would remove. All are of one address.
-    package func reservations(endedBy end: ReservationEnd) -> [Reservation] {
+    package func reservations(endedBy end: ReservationRemoval) -> [Reservation] {
         switch end.subject {
         case .key(let key): [reservation(of: key, in: end.pool)].compactMap(\.self)
         case .address(let address):
@@ -53,27 +53,29 @@ extension ReplicatedState {
     mutating func reserve(_ wanted: Reservation, acceptsOffer: Bool) -> Outcome {
         let request = ClaimRequest(
             pool: wanted.pool, key: wanted.key, strategy: .exactly(wanted.address))
-        if let refusal = wanted.objection ?? objection(to: request) { return .refused(refusal) }
+        if let refusal = wanted.validationRefusal ?? validationRefusal(of: request) {
+            return .refused(refusal)
+        }
         if let former = reservationTable.reservations[wanted.slot] {
             // A reservation under a token is refused the second time: the first may be somebody
             // else's.
-            return wanted.key.mac != nil && former.isRepeated(by: wanted)
+            return wanted.key.mac != nil && former.hasSameValues(as: wanted)
                 ? .done : .refused(.recordsExist(.key(wanted.key, at: former.address)))
         }
-        if let refusal = objection(to: wanted) { return .refused(refusal) }
-        if let refusal = secure(wanted, request, acceptsOffer: acceptsOffer) {
+        if let refusal = conflictRefusal(for: wanted) { return .refused(refusal) }
+        if let refusal = ensureClaim(wanted, request, acceptsOffer: acceptsOffer) {
             return .refused(refusal)
         }
-        var kept = wanted
-        kept.sinceSeconds = clockSeconds
-        reservationTable.put(kept)
-        claimTable.touched.insert(kept.scopedAddress)
-        updateRecords(of: kept)
+        var stored = wanted
+        stored.sinceSeconds = clockSeconds
+        reservationTable.put(stored)
+        claimTable.changed.insert(stored.scopedAddress)
+        assignMACToRecords(of: stored)
         return .done
     }
 
     /// Why an address cannot be reserved: another host has it, or there are too many reservations.
-    private func objection(to wanted: Reservation) -> Refusal? {
+    private func conflictRefusal(for wanted: Reservation) -> Refusal? {
         guard reservationTable.reservations.count < ClaimTable.limit else {
             return .claimsFull(limit: ClaimTable.limit)
         }
@@ -85,7 +87,7 @@ extension ReplicatedState {
     }
 
     /// Makes sure that a confirmed claim of the host holds the address.
-    private mutating func secure(
+    private mutating func ensureClaim(
         _ wanted: Reservation, _ request: ClaimRequest, acceptsOffer: Bool
     ) -> Refusal? {
         if let own = claimTable.claims[wanted.slot], own.address != wanted.address,
@@ -94,11 +96,11 @@ extension ReplicatedState {
             return .recordsExist(.key(own.key, at: own.address))
         }
         let held = claimTable.claim(on: wanted.scopedAddress)
-        let offer = held.flatMap { isOpen($0, to: wanted) ? $0 : nil }
+        let offer = held.flatMap { isTransferableOffer($0, to: wanted) ? $0 : nil }
         if let offer {
             claimTable.remove(offer.slot)
         } else if var claim = held {
-            guard isOfHost(claim, wanted, acceptsOffer: acceptsOffer) else {
+            guard belongsToHost(claim, wanted, acceptsOffer: acceptsOffer) else {
                 return .held(.claim(claim))
             }
             claim.expiresAtSeconds = nil
@@ -106,8 +108,8 @@ extension ReplicatedState {
             claimTable.put(claim)
             return nil
         }
-        if let refusal = objection(to: wanted.address, for: request, reserving: wanted),
-            !mayReturn(wanted, request)
+        if let refusal = refusal(of: wanted.address, for: request, reserving: wanted),
+            !isRenewal(wanted, request)
         {
             if let offer { claimTable.put(offer) }
             return refusal
@@ -120,26 +122,27 @@ extension ReplicatedState {
     }
 
     /// Whether the MAC address has just had the address, with all that speaks against it now.
-    private func mayReturn(_ wanted: Reservation, _ request: ClaimRequest) -> Bool {
+    private func isRenewal(_ wanted: Reservation, _ request: ClaimRequest) -> Bool {
         guard let ended = endedReservation(renewedBy: wanted),
             wanted.pool.subnet.hostNumbers.contains(wanted.address.number)
         else { return false }
-        return ended.knows(
-            addressTable.objections(to: wanted.scopedAddress, for: .byNumber(request, for: wanted)))
+        return ended.hadAll(
+            addressTable.blockingUses(
+                of: wanted.scopedAddress, for: .explicit(request, for: wanted)))
     }
 
     /// Whether the claim is an offer that the reservation may take over. Foreman requests all of a
     /// host's addresses with its first NIC's MAC, before it knows which NIC gets which.
-    private func isOpen(_ claim: Claim, to wanted: Reservation) -> Bool {
+    private func isTransferableOffer(_ claim: Claim, to wanted: Reservation) -> Bool {
         claim.isOffer && claim.expiresAtSeconds != nil && wanted.key.mac != nil
             && claim.key != wanted.key
     }
 
     /// Whether the existing claim on an address belongs to the host that wants to reserve it.
-    private func isOfHost(_ claim: Claim, _ wanted: Reservation, acceptsOffer: Bool) -> Bool {
+    private func belongsToHost(_ claim: Claim, _ wanted: Reservation, acceptsOffer: Bool) -> Bool {
         if claim.key == wanted.key, claim.pool == wanted.pool { return true }
         if let mac = claim.key.mac, wanted.relatedMACs.contains(mac) { return true }
-        // `objection` has checked that existing reservations are of the same host.
+        // `conflictRefusal` has checked that existing reservations are of the same host.
         let isReserved = !reservationTable.reservations(of: wanted.scopedAddress).isEmpty
         let isOffer =
             claim.expiresAtSeconds != nil && (claim.isOffer || !rules.replay.sharesAddressTable)
@@ -147,7 +150,7 @@ extension ReplicatedState {
     }
 
     /// Removes reservations. Removing an address's last reservation also removes its claim.
-    mutating func apply(_ end: ReservationEnd) -> Outcome {
+    mutating func apply(_ end: ReservationRemoval) -> Outcome {
         let ended = reservations(endedBy: end)
         guard !ended.isEmpty else { return .refused(.noClaim(.reservations(end.subject))) }
         for reservation in ended {
@@ -156,27 +159,28 @@ extension ReplicatedState {
                 endedReservations.add(reservation, uses: uses, holders, atSeconds: clockSeconds)
             }
             reservationTable.remove(reservation.slot)
-            claimTable.touched.insert(reservation.scopedAddress)
-            passOnClaim(to: reservation.scopedAddress)
+            claimTable.changed.insert(reservation.scopedAddress)
+            transferOrRemoveClaim(on: reservation.scopedAddress)
         }
         return .done
     }
 
     /// Gives the claim on an address to one of its remaining reservations, or removes it.
-    private mutating func passOnClaim(to address: ScopedAddress) {
+    private mutating func transferOrRemoveClaim(on address: ScopedAddress) {
         guard let claim = claimTable.claim(on: address) else { return }
-        let left = reservationTable.reservations(of: address)
-        guard !left.contains(where: { $0.key == claim.key && $0.pool == claim.pool }) else {
+        let remaining = reservationTable.reservations(of: address)
+        guard !remaining.contains(where: { $0.key == claim.key && $0.pool == claim.pool }) else {
             return
         }
         claimTable.remove(claim.slot)
-        guard let heir = left.first else { return }
+        guard let successor = remaining.first else { return }
         // A key holds one address of a pool. If this one holds another, a token holds the address.
-        let isFree = claimTable.claims[heir.slot] == nil
+        let isFree = claimTable.claims[successor.slot] == nil
         claimTable.put(
             Claim(
-                pool: heir.pool, key: isFree ? heir.key : .token("reserved \(heir.address)"),
-                address: heir.address, grantedAtIndex: index, grantedAtSeconds: clockSeconds,
+                pool: successor.pool,
+                key: isFree ? successor.key : .token("reserved \(successor.address)"),
+                address: successor.address, grantedAtIndex: index, grantedAtSeconds: clockSeconds,
                 expiresAtSeconds: nil))
     }
 

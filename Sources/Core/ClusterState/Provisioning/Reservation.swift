@@ -60,12 +60,12 @@ package struct Reservation: Hashable, Sendable {
     var scopedAddress: ScopedAddress { ScopedAddress(address, in: pool.routingDomain) }
 
     /// Whether another reservation has the same address, options and related MAC addresses.
-    func isRepeated(by other: Self) -> Bool {
+    func hasSameValues(as other: Self) -> Bool {
         address == other.address && options == other.options && relatedMACs == other.relatedMACs
     }
 
     /// Why the reservation is not valid; `nil` if it is.
-    var objection: Refusal? {
+    var validationRefusal: Refusal? {
         let octets = options.reduce(requester.utf8.count) {
             $0 + $1.name.utf8.count + $1.value.utf8.count
         }
@@ -80,7 +80,7 @@ package struct Reservation: Hashable, Sendable {
 }
 
 /// A request to remove reservations.
-package struct ReservationEnd: Hashable, Sendable {
+package struct ReservationRemoval: Hashable, Sendable {
     /// Selects the reservations to remove.
     package enum Subject: Hashable, Sendable {
         case key(ClaimKey)

@@ -8,7 +8,7 @@ import Zones
 /// under the former one too, as pipam's own name server answers it.
 package struct FormerDomains: Sendable {
     /// How setup's comment on the DNAME record begins.
-    private static let comment = "the former domain"
+    private static let commentPrefix = "the former domain"
 
     /// The domain that each one leads to in the end.
     let targets: [DomainName: DomainName]
@@ -33,23 +33,23 @@ package struct FormerDomains: Sendable {
     package init(at provider: String, in state: borrowing ReplicatedState) {
         let settings = state.settings.providers[provider]
         let view = settings?.view
-        let isOpen = settings?.getsAddedZones == true
+        let getsAddedZones = settings?.getsAddedZones == true
         let known = state.providers[provider]?.zones ?? [:]
         let zones = state.zones
         let statics = zones.statics.zones.keys.filter(zones.isStaticZone)
         var targets: [DomainName: DomainName] = [:]
-        for apex in statics where Self.isOne(apex, in: state) {
+        for apex in statics where Self.isRedirectedBySetup(apex, in: state) {
             let isWritten = apex.selfAndAncestors.contains { known["\($0)"] != nil }
             let isListed = view.map { !$0.zones.isEmpty && $0.holds(apex) } ?? false
-            guard isListed || isWritten && (isOpen || view?.holds(apex) ?? true) else {
+            guard isListed || isWritten && (getsAddedZones || view?.holds(apex) ?? true) else {
                 continue
             }
-            targets[apex] = zones.end(ofRedirectionAt: apex)
+            targets[apex] = zones.finalTarget(ofRedirectionAt: apex)
         }
         self.targets = targets
         keptZones = Set(
             statics.filter { apex in
-                isOpen && known["\(apex)"] != nil
+                getsAddedZones && known["\(apex)"] != nil
                     && (view?.holds(apex) ?? true || targets[apex] != nil)
             })
         apexes = targets.isEmpty ? [] : Set(zones.zones.keys)
@@ -58,17 +58,19 @@ package struct FormerDomains: Sendable {
     }
 
     /// Whether setup has made the zone's DNAME record, if it has one.
-    package static func isOne(_ apex: DomainName, in state: borrowing ReplicatedState) -> Bool {
+    package static func isRedirectedBySetup(_ apex: DomainName, in state: borrowing ReplicatedState)
+        -> Bool
+    {
         let note = state.staticNote(of: StaticKey(RecordSetKey(owner: apex, type: .dname)))
         return state.zones.statics.zones[apex]?.endsAtSeconds != nil
-            || note?.comment.hasPrefix(comment) == true
+            || note?.comment.hasPrefix(commentPrefix) == true
     }
 
     /// The domains that are redirected.
     package var domains: Set<DomainName> { Set(targets.keys) }
 
     /// The name that this one is redirected to; `nil` if it is not redirected.
-    package func successor(of name: DomainName) -> DomainName? {
+    package func redirectedName(of name: DomainName) -> DomainName? {
         guard let apex = name.selfAndAncestors.first(where: apexes.contains), apex != name else {
             return nil
         }
@@ -77,13 +79,15 @@ package struct FormerDomains: Sendable {
 
     /// The names that this one had in former domains, sorted. One of another mapping below the new
     /// domain had none.
-    package func predecessors(of name: DomainName) -> [DomainName] {
-        guard !targets.isEmpty, let home = name.selfAndAncestors.first(where: mapped.contains)
+    package func formerNames(of name: DomainName) -> [DomainName] {
+        guard !targets.isEmpty, let domain = name.selfAndAncestors.first(where: mapped.contains)
         else {
             return []
         }
-        return targets.filter { $0.value == home }.keys
-            .compactMap { name.moved(from: home, to: $0) }.filter { successor(of: $0) == name }
+        return targets.filter { $0.value == domain }.keys
+            .compactMap { name.moved(from: domain, to: $0) }.filter {
+                redirectedName(of: $0) == name
+            }
             .sorted()
     }
 
@@ -92,7 +96,7 @@ package struct FormerDomains: Sendable {
         guard !targets.isEmpty else { return [] }
         var sets: [RecordSet] = []
         for key in state.zones.contents.map(\.key) {
-            for owner in predecessors(of: key.owner) {
+            for owner in formerNames(of: key.owner) {
                 let former = RecordSetKey(owner: owner, type: key.type)
                 if let set = wantedSet(former, in: state) { sets.append(set) }
             }
@@ -102,26 +106,27 @@ package struct FormerDomains: Sendable {
 
     /// One of them; `nil` if the provider should not have it, or the name is not redirected.
     package func wantedSet(_ key: RecordSetKey, in state: borrowing ReplicatedState) -> RecordSet? {
-        guard let name = successor(of: key.owner), predecessors(of: name).contains(key.owner) else {
+        guard let name = redirectedName(of: key.owner), formerNames(of: name).contains(key.owner)
+        else {
             return nil
         }
-        let successor = RecordSetKey(owner: name, type: key.type)
+        let currentKey = RecordSetKey(owner: name, type: key.type)
         // The old names are promised even where the new domain is not listed.
         var view = view
         view?.zones = []
-        guard state.zones.isForProviders(successor), let own = state.zones.set(successor),
-            let set = state.viewed(own, in: view)
+        guard state.zones.isForProviders(currentKey), let own = state.zones.set(currentKey),
+            let set = state.applyingView(own, in: view)
         else { return nil }
-        return resolvable(
+        return withResolvableTargets(
             RecordSet(owner: key.owner, type: key.type, ttlSeconds: set.ttlSeconds, data: set.data))
     }
 
     /// A CNAME or PTR set with former names in place of those that the provider does not get.
-    package func resolvable(_ set: RecordSet) -> RecordSet {
+    package func withResolvableTargets(_ set: RecordSet) -> RecordSet {
         guard !targets.isEmpty, [.cname, .ptr].contains(set.key.type), let view else { return set }
         let data = set.data.map { wire in
             guard let name = DomainName(wire: wire), !view.holds(name) else { return wire }
-            return predecessors(of: name).first?.wire ?? wire
+            return formerNames(of: name).first?.wire ?? wire
         }
         return set.replacing(data) ?? set
     }
@@ -130,10 +135,10 @@ package struct FormerDomains: Sendable {
 extension ZoneSet {
     /// The domain that the DNAME record at a name leads to, directly or through others; `nil` if it
     /// has none, or they form a loop.
-    func end(ofRedirectionAt apex: DomainName) -> DomainName? {
+    func finalTarget(ofRedirectionAt apex: DomainName) -> DomainName? {
         var seen: Set<DomainName> = []
         var name = apex
-        while let target = statics.sets[RecordSetKey(owner: name, type: .dname)]?.redirection {
+        while let target = statics.sets[RecordSetKey(owner: name, type: .dname)]?.dnameTarget {
             guard seen.insert(name).inserted else { return nil }
             name = target
         }
@@ -143,7 +148,7 @@ extension ZoneSet {
 
 extension RecordSet {
     /// The target of a DNAME set.
-    var redirection: DomainName? { data.first.flatMap { DomainName(wire: $0) } }
+    var dnameTarget: DomainName? { data.first.flatMap { DomainName(wire: $0) } }
 }
 
 extension DomainName {

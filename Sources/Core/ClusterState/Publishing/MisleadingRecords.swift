@@ -31,7 +31,7 @@ package struct MisleadingRecords {
         /// The `order` at which it got the address or the name.
         let order: UInt64
         /// It has had the same names at the address since it got it, and not the record's.
-        var isStranger = false
+        var isUnrelated = false
     }
 
     private func misleads(_ found: RecordSet) -> Bool {
@@ -41,13 +41,13 @@ package struct MisleadingRecords {
         }
         let name = set.key.type == .ptr ? set.hostName : set.key.owner
         let present = Self.addresses(in: set).flatMap { holders(of: $0, formerly: name) }
-        let own = state.zones.guests(claiming: name)
+        let claimants = state.zones.guests(claiming: name)
         let since = state.providers[provider]?.pending[set.key].map { $0 + state.orderOffset }
         return (present + targetHolders(set)).contains { holder in
-            guard own.isEmpty else { return !own.contains(holder.id) }
+            guard claimants.isEmpty else { return !claimants.contains(holder.id) }
             // A set that is not pending may be from a lost state, in which guests had other names.
             guard let since else { return false }
-            return holder.isStranger || holder.order >= since
+            return holder.isUnrelated || holder.order >= since
         }
     }
 
@@ -78,8 +78,9 @@ package struct MisleadingRecords {
         }
         // A clone claims a name that stays with its original.
         let names = published.isEmpty ? entry.nameStamps : published
-        let isSteady = !names.isEmpty && names.values.allSatisfy { $0.order <= order }
-        return Holder(id: id, order: order, isStranger: isSteady && entry.past.names[name] == nil)
+        let hasKeptNames = !names.isEmpty && names.values.allSatisfy { $0.order <= order }
+        return Holder(
+            id: id, order: order, isUnrelated: hasKeptNames && entry.history.lostNames[name] == nil)
     }
 
     /// The guests that have the name which a CNAME set leads to.
@@ -104,9 +105,9 @@ package struct MisleadingRecords {
 extension SelectionRules {
     /// The addresses that are published as this one.
     fileprivate func sources(of address: IPAddress) -> [IPAddress] {
-        let inner = translations.compactMap {
+        let untranslated = translations.compactMap {
             Translation(seen: $0.published, published: $0.seen)?.translate(address)
         }
-        return (inner + [address]).filter { published(for: $0) == address }
+        return (untranslated + [address]).filter { published(for: $0) == address }
     }
 }

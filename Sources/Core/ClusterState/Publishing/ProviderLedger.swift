@@ -91,11 +91,11 @@ package struct ProviderZone: Hashable, Sendable {
     /// kept for an undo.
     var isEmptied = false
     /// The removals and changes that were carried out there, except forced ones.
-    package internal(set) var recent = Brake.Window()
+    package internal(set) var brakeWindow = Brake.Window()
 
     /// How many removals and changes the brake counts at a given time.
     package func recentCount(atSeconds seconds: UInt64) -> Int {
-        recent.count(atSeconds: seconds)
+        brakeWindow.count(atSeconds: seconds)
     }
 }
 

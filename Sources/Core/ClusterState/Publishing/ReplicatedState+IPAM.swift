@@ -8,7 +8,7 @@ import Zones
 extension ReplicatedState {
     /// Whether a person has approved writing to an IPAM server, or the settings do.
     package func isApproved(ipamServer name: String) -> Bool {
-        guard let ledger = guestLedgers[name] else { return false }
+        guard let ledger = ipamLedgers[name] else { return false }
         return settings.ipamServers[name]?.isAutomaticallyApproved ?? false
             || ledger.zone.approvedAtSeconds != nil
     }
@@ -19,9 +19,9 @@ extension ReplicatedState {
 extension ReplicatedState {
     /// Marks guests as pending for every IPAM server.
     mutating func markPendingForIPAM(_ ids: some Sequence<GuestID>) {
-        // A loop over `guestLedgers` itself would copy everything that is pending.
+        // A loop over `ipamLedgers` itself would copy everything that is pending.
         for name in settings.ipamServers.keys.sorted() {
-            for id in ids { guestLedgers[name]?.markPending(id, since: index) }
+            for id in ids { ipamLedgers[name]?.markPending(id, since: index) }
         }
     }
 
@@ -38,19 +38,19 @@ extension ReplicatedState {
 
     /// Marks every guest as pending for servers that are new or have a new address. The approval of
     /// a server that left the settings is kept for when it comes back.
-    mutating func enrolIPAMServers() {
-        for name in guestLedgers.keys.sorted() where settings.ipamServers[name] == nil {
-            formerGuestLedgers[name] = guestLedgers.removeValue(forKey: name)
-            formerGuestLedgers[name]?.clearAll()
+    mutating func syncIPAMLedgers() {
+        for name in ipamLedgers.keys.sorted() where settings.ipamServers[name] == nil {
+            formerIPAMLedgers[name] = ipamLedgers.removeValue(forKey: name)
+            formerIPAMLedgers[name]?.clearAll()
         }
         for (name, server) in settings.ipamServers.sorted(by: { $0.key < $1.key })
-        where guestLedgers[name]?.address != server.address {
-            let former = formerGuestLedgers.removeValue(forKey: name)
-            var ledger = GuestLedger()
+        where ipamLedgers[name]?.address != server.address {
+            let former = formerIPAMLedgers.removeValue(forKey: name)
+            var ledger = IPAMLedger()
             if let former, former.address == server.address { ledger = former }
             ledger.address = server.address
             for id in guests.keys { ledger.markPending(id, since: index) }
-            guestLedgers[name] = ledger
+            ipamLedgers[name] = ledger
         }
     }
 }
@@ -59,23 +59,23 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     mutating func markPending(_ ids: [GuestID], to server: String) {
-        for id in ids { guestLedgers[server]?.markPending(id, since: index) }
+        for id in ids { ipamLedgers[server]?.markPending(id, since: index) }
     }
 
     /// Clears the guests that were written and have not changed again since the plan was made.
-    mutating func apply(_ report: GuestWriteReport) {
-        guard guestLedgers[report.server] != nil else { return }
+    mutating func apply(_ report: IPAMWriteReport) {
+        guard ipamLedgers[report.server] != nil else { return }
         awaitedProviders.remove(report.server)
         for id in report.done {
-            guard let pending = guestLedgers[report.server]?.pending[id],
+            guard let pending = ipamLedgers[report.server]?.pending[id],
                 pending <= report.plannedAtIndex
             else { continue }
-            guestLedgers[report.server]?.clear(id)
+            ipamLedgers[report.server]?.clear(id)
         }
         // What is already written to stays approved if automatic approval is turned off later.
         if settings.ipamServers[report.server]?.isAutomaticallyApproved ?? false {
             approve("", at: report.server)
         }
-        guestLedgers[report.server]?.zone.recent.add(report.counted, atSeconds: clockSeconds)
+        ipamLedgers[report.server]?.zone.brakeWindow.add(report.counted, atSeconds: clockSeconds)
     }
 }

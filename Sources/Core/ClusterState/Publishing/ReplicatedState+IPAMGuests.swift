@@ -5,9 +5,9 @@ extension ReplicatedState {
     /// Every guest that an IPAM server should show.
     package var ipamGuests: [GuestID: IPAMGuest] {
         let table = addressTable
-        let holders = guestAddresses.living.shared.map { ($0, table.entry(of: $0).holder) }
+        let holders = guestAddresses.existing.shared.map { ($0, table.entry(of: $0).holder) }
         let shared = Dictionary(uniqueKeysWithValues: holders)
-        return guests.keys.reduce(into: [:]) { $0[$1] = ipamGuest($1, knowing: shared) }
+        return guests.keys.reduce(into: [:]) { $0[$1] = ipamGuest($1, cachedHolders: shared) }
     }
 
     /// The guests that IPAM servers should show, and those that they should not.
@@ -17,8 +17,9 @@ extension ReplicatedState {
             request.leftOut.insert(id)
             if entry.guest.isInTransition { request.unsettled.insert(id.vmid) }
         }
-        request.claims = ClaimedAddresses(claimed(by: Array(allocationTable.allocations.values)))
-        if let history = PointerHistory(self) {
+        request.claims = ClaimedAddresses(
+            claimedAddresses(for: Array(allocationTable.allocations.values)))
+        if let history = ReverseNameHistory(self) {
             request.names = request.guests.mapValues { history.names(of: $0) }
         }
         return request
@@ -29,30 +30,30 @@ extension ReplicatedState {
     ///
     /// - Parameter holders: of addresses that many guests have, so that each is looked up once.
     package func ipamGuest(
-        _ id: GuestID, knowing holders: [ScopedAddress: AddressUse?] = [:]
+        _ id: GuestID, cachedHolders holders: [ScopedAddress: AddressUse?] = [:]
     ) -> IPAMGuest? {
         guard let entry = guests[id] else { return nil }
         let publication = entry.publication(under: settings.naming, rules)
         guard !publication.findings.contains(where: \.leavesGuestOut) else { return nil }
         let guest = entry.guest
-        var shown = IPAMGuest(
+        var result = IPAMGuest(
             id: id, kind: guest.kind, name: guest.name ?? guest.syntheticName,
             runState: entry.goneAtSeconds == nil ? guest.runState : .stopped)
-        shown.virtualCPUs = guest.virtualCPUs
-        shown.memoryBytes = guest.memoryBytes
-        shown.diskBytes = guest.diskBytes
-        shown.tags = Set(guest.tags + guest.settings.tags).sorted()
-        shown.node = guest.node
-        shown.isDestroyed = entry.goneAtSeconds != nil
-        shown.missingAddresses = Set(entry.past.missing.keys.map(\.address))
-        shown.endedAddresses = guest.endedAddresses
-        shown.comment = guest.isCommentWithheld ? nil : guest.comment
+        result.virtualCPUs = guest.virtualCPUs
+        result.memoryBytes = guest.memoryBytes
+        result.diskBytes = guest.diskBytes
+        result.tags = Set(guest.tags + guest.settings.tags).sorted()
+        result.node = guest.node
+        result.isDestroyed = entry.goneAtSeconds != nil
+        result.missingAddresses = Set(entry.history.keptAtIPAM.keys.map(\.address))
+        result.endedAddresses = guest.endedAddresses
+        result.comment = guest.isCommentWithheld ? nil : guest.comment
         let names = names(of: publication, id)
         let verdicts = Dictionary(
-            grouping: entry.verdicts(under: settings.naming).filter(\.isShown),
+            grouping: entry.verdicts(under: settings.naming).filter(\.isListedAtIPAM),
             by: \.interface)
         let interfaces = guest.interfaces.filter { !$0.isOtherNIC || verdicts[$0.key] != nil }
-        shown.interfaces = interfaces.map { interface in
+        result.interfaces = interfaces.map { interface in
             IPAMGuest.Interface(
                 key: interface.key, mac: interface.mac, vlan: interface.vlan,
                 isEnabled: !interface.isLinkDown,
@@ -60,15 +61,16 @@ extension ReplicatedState {
                     let address = ScopedAddress(
                         verdict.found.address.address, in: interface.routingDomain)
                     let holder = holders[address] ?? addressTable.entry(of: address).holder
-                    let isRival = holder?.isRivalAtServers(of: id, isDestroyed: shown.isDestroyed)
+                    let isBlocked = holder?.blocksAtIPAMServers(
+                        of: id, isDestroyed: result.isDestroyed)
                     return IPAMGuest.Address(
                         scoped: address, prefixLength: verdict.found.address.prefixLength,
                         name: names[verdict.address],
-                        rival: isRival ?? true ? holder?.description ?? "another guest" : nil)
+                        rival: isBlocked ?? true ? holder?.description ?? "another guest" : nil)
                 })
         }
-        shown.primary = shown.primaryAddresses(on: guest.settings.primaryMAC)
-        return shown
+        result.primary = result.primaryAddresses(on: guest.settings.primaryMAC)
+        return result
     }
 
     /// The first published name of each address.
@@ -77,7 +79,7 @@ extension ReplicatedState {
     ) -> [ScopedAddress: DomainName] {
         publication.claims.reduce(into: [:]) { names, claim in
             guard case .host(let name, let address, _, _) = claim, names[address] == nil,
-                objection(to: claim, of: id) == nil
+                withholdingReason(for: claim, of: id) == nil
             else { return }
             names[address] = name
         }
@@ -101,7 +103,7 @@ extension IPAMGuest {
 
 extension AddressVerdict {
     /// Whether IPAM servers list the address: it is the guest's own, even if DNS uses another NIC.
-    fileprivate var isShown: Bool {
+    fileprivate var isListedAtIPAM: Bool {
         switch outcome {
         case .accepted, .withheld(.notPrimary): true
         case .floating, .withheld: false

@@ -17,9 +17,9 @@ extension ReplicatedState {
         var wanted: [RecordSetKey: RecordSet] = [:]
         wanted.reserveCapacity(sets.count)
         for set in sets where zones.isForProviders(set.key) {
-            wanted[set.key] = viewed(set, in: view)
+            wanted[set.key] = applyingView(set, in: view)
             if let key = translatedKey(of: set.key, in: view), wanted[key] == nil {
-                wanted[key] = translatedPointer(key, in: view)
+                wanted[key] = translatedPTRSet(key, in: view)
             }
         }
         return wanted
@@ -30,9 +30,9 @@ extension ReplicatedState {
     package func wantedSet(_ key: RecordSetKey, for provider: String? = nil) -> RecordSet? {
         let view = provider.flatMap { settings.providers[$0]?.view }
         guard zones.isForProviders(key), let set = zones.set(key) else {
-            return translatedPointer(key, in: view)
+            return translatedPTRSet(key, in: view)
         }
-        return viewed(set, in: view)
+        return applyingView(set, in: view)
     }
 
     /// Whether a zone of a provider may hold records that it gets from us: it is one of our zones,
@@ -57,7 +57,7 @@ extension ReplicatedState {
         let view = settings.providers[provider]?.view
         guard view?.holds(name) ?? true else { return false }
         guard name.isReverse else { return settings.naming.mapping(holding: name) != nil }
-        return zones.holds(name) || view?.isOfTranslation(name, by: rules) ?? false
+        return zones.holds(name) || view?.isInTranslatedNetwork(name, by: rules) ?? false
     }
 
     /// Whether a person has approved writing to a zone of a provider, or the settings do.
@@ -92,7 +92,7 @@ extension ReplicatedState {
     ///
     /// - Parameter before: the zones before that.
     mutating func markPending(_ changes: [ZoneChange], since before: [DomainName: Zone]) {
-        enrolProviders()
+        syncProviderLedgers()
         for change in changes {
             if let zone = zones.zones[change.apex] {
                 let keys = zone.keys(differentFrom: before[change.apex])
@@ -107,19 +107,19 @@ extension ReplicatedState {
             } else if let former = before[change.apex] {
                 // The zone around it may have had glue at these names, which is published only now.
                 markPending(former.keys(differentFrom: nil))
-                endFormerNames(of: former, at: change.apex)
+                markRedirectedNamesForRemoval(of: former, at: change.apex)
             }
         }
-        forgetForeignSets(since: before)
+        dropPendingOutsideZones(since: before)
     }
 
     /// Has the names that a zone redirected removed at providers, now that it is gone (see
     /// `FormerDomains`). The brake does not count them: their end was announced.
-    private mutating func endFormerNames(of former: Zone, at apex: DomainName) {
+    private mutating func markRedirectedNamesForRemoval(of former: Zone, at apex: DomainName) {
         guard rules.endsFormerNames,
-            let next = former.set(RecordSetKey(owner: apex, type: .dname))?.redirection
+            let next = former.set(RecordSetKey(owner: apex, type: .dname))?.dnameTarget
         else { return }
-        let target = zones.end(ofRedirectionAt: next) ?? next
+        let target = zones.finalTarget(ofRedirectionAt: next) ?? next
         let keys = zones.contents.map(\.key).filter(zones.isForProviders).compactMap { key in
             key.owner.moved(from: target, to: apex).map { RecordSetKey(owner: $0, type: key.type) }
         }
@@ -137,7 +137,7 @@ extension ReplicatedState {
     /// Marks everything as pending for providers that are new or have a new address. Of those that
     /// left the settings, approvals and brake windows are kept: when one comes back, what is there
     /// is compared and not written again, and nobody has to approve it again.
-    private mutating func enrolProviders() {
+    private mutating func syncProviderLedgers() {
         for name in providers.keys.sorted() where settings.providers[name] == nil {
             formerProviders[name] = providers.removeValue(forKey: name)
             formerProviders[name]?.clearAll()
@@ -156,10 +156,10 @@ extension ReplicatedState {
     /// Drops pending record sets that lie in none of our zones any more: when a zone leaves the
     /// settings, nothing is removed at a provider. PTR records of translated addresses stay
     /// pending, since they need not lie in our zones.
-    private mutating func forgetForeignSets(since before: [DomainName: Zone]) {
+    private mutating func dropPendingOutsideZones(since before: [DomainName: Zone]) {
         for (name, provider) in settings.providers.sorted(by: { $0.key < $1.key }) {
             let foreign = (providers[name]?.pending ?? [:]).keys.filter { key in
-                guard !isOwable(key, to: name) else { return false }
+                guard !canBePending(key, at: name) else { return false }
                 return key.type != .ptr || !(provider.view?.holds(key.owner) ?? true)
                     || before.keys.contains(where: key.owner.isAtOrBelow)
             }
@@ -176,7 +176,7 @@ extension ReplicatedState {
         for (name, provider) in settings.providers.sorted(by: { $0.key < $1.key }) {
             for key in keys {
                 let isSighting = zones.origins.isSighting(key)
-                if isOwable(key, to: name) {
+                if canBePending(key, at: name) {
                     providers[name]?.markPending(key, since: index, isSighting: isSighting)
                 }
                 if let key = translatedKey(of: key, in: provider.view) {
@@ -195,13 +195,13 @@ extension ReplicatedState {
     ) {
         guard key.owner.isWildcard, settings.providers[provider]?.view != nil else { return }
         for other in zones.placeholderKeys(beside: key.owner)
-        where zones.hasPlaceholder(other) && isOwable(other, to: provider) {
+        where zones.hasPlaceholder(other) && canBePending(other, at: provider) {
             providers[provider]?.markPending(other, since: index, isSighting: isSighting)
         }
     }
 
     /// Whether a record set can be pending for a provider, judged by its type and its zone.
-    private func isOwable(_ key: RecordSetKey, to provider: String) -> Bool {
+    private func canBePending(_ key: RecordSetKey, at provider: String) -> Bool {
         let view = settings.providers[provider]?.view
         guard key.type.isForProviders else { return false }
         if providers[provider]?.leavingZones.contains(where: key.owner.isAtOrBelow) == true {
@@ -209,7 +209,7 @@ extension ReplicatedState {
         }
         return view?.holds(key.owner) ?? true
             && (zones.holds(key.owner)
-                || key.type == .ptr && view?.isOfTranslation(key.owner, by: rules) ?? false)
+                || key.type == .ptr && view?.isInTranslatedNetwork(key.owner, by: rules) ?? false)
     }
 }
 
@@ -229,19 +229,21 @@ extension ReplicatedState {
             else { continue }
             providers[report.provider]?.clear(key)
         }
-        if !report.zone.isEmpty, report.counted > 0 || !report.done.isEmpty { remember(report) }
-        finishLeaving(at: report.provider)
+        if !report.zone.isEmpty, report.counted > 0 || !report.done.isEmpty {
+            recordZoneWrite(report)
+        }
+        pruneLeavingZones(at: report.provider)
     }
 
     /// Records that a zone was written to. If nobody had to approve that, the zone counts as
     /// approved, and stays so if automatic approval is turned off later.
-    private mutating func remember(_ report: WriteReport) {
+    private mutating func recordZoneWrite(_ report: WriteReport) {
         var zone = providers[report.provider]?.zones[report.zone] ?? ProviderZone()
         zone.isEmptied = false
         if isApproved(provider: report.provider, zone: report.zone) {
             zone.approvedAtSeconds = zone.approvedAtSeconds ?? clockSeconds
         }
-        zone.recent.add(report.counted, atSeconds: clockSeconds)
+        zone.brakeWindow.add(report.counted, atSeconds: clockSeconds)
         providers[report.provider]?.zones[report.zone] = zone
     }
 
@@ -249,7 +251,9 @@ extension ReplicatedState {
     mutating func markPending(_ keys: some Sequence<RecordSetKey>, to provider: String) {
         let view = settings.providers[provider]?.view
         for key in keys {
-            if isOwable(key, to: provider) { providers[provider]?.markPending(key, since: index) }
+            if canBePending(key, at: provider) {
+                providers[provider]?.markPending(key, since: index)
+            }
             if let key = translatedKey(of: key, in: view) {
                 providers[provider]?.markPending(key, since: index)
             }
@@ -258,16 +262,16 @@ extension ReplicatedState {
     }
 
     /// Resets the mass-change brake's count for a provider's zone, or for an IPAM server.
-    mutating func clearWindow(of zone: String, at provider: String) {
-        guestLedgers[provider]?.zone.recent.clear()
-        providers[provider]?.zones[zone]?.recent.clear()
+    mutating func resetBrakeWindow(of zone: String, at provider: String) {
+        ipamLedgers[provider]?.zone.brakeWindow.clear()
+        providers[provider]?.zones[zone]?.brakeWindow.clear()
     }
 
     /// Lets a zone of a provider, or an IPAM server, be written to. The time of the first approval
     /// is kept.
     mutating func approve(_ zone: String, at provider: String) {
-        if let known = guestLedgers[provider]?.zone {
-            guestLedgers[provider]?.zone.approvedAtSeconds =
+        if let known = ipamLedgers[provider]?.zone {
+            ipamLedgers[provider]?.zone.approvedAtSeconds =
                 known.approvedAtSeconds ?? clockSeconds
         }
         guard providers[provider] != nil else { return }

@@ -7,17 +7,17 @@ import Zones
 extension ReplicatedState {
     /// A record set of our zones as a provider with this view gets it; `nil` if the provider does
     /// not get it.
-    func viewed(_ set: RecordSet, in view: ProviderView?) -> RecordSet? {
+    func applyingView(_ set: RecordSet, in view: ProviderView?) -> RecordSet? {
         guard let view else { return set }
         let key = set.key
         guard view.holds(key.owner) else { return nil }
         if zones.hasPlaceholder(key) { return hasWildcard(above: key.owner, in: view) ? set : nil }
         if key.type == .ptr {
             guard let address = zones.address(ofPointer: key.owner) else { return set }
-            return pointer(at: key.owner, to: address, in: view)
+            return ptrSet(at: key.owner, to: address, in: view)
         }
         guard !zones.isFixed(key) || view.hasNameServers else { return nil }
-        let data = chosenData(of: set, in: view)
+        let data = filteredData(of: set, in: view)
         switch key.type {
         case .a, .aaaa:
             let addresses = data.compactMap { IPAddress(octets: $0) }
@@ -27,11 +27,11 @@ extension ReplicatedState {
                 return data.isEmpty ? nil : set
             }
             // An alias would reveal a name that the provider does not get.
-            let isLed = [RecordType.a, .aaaa].contains { type in
+            let hasVisibleTarget = [RecordType.a, .aaaa].contains { type in
                 let target = zones.set(RecordSetKey(owner: guestTarget, type: type))
-                return target.flatMap { viewed($0, in: view) } != nil
+                return target.flatMap { applyingView($0, in: view) } != nil
             }
-            return isLed ? set : nil
+            return hasVisibleTarget ? set : nil
         }
     }
 
@@ -40,26 +40,26 @@ extension ReplicatedState {
         zones.wildcards(above: name).contains { wildcard in
             [RecordType.a, .aaaa, .cname].contains { type in
                 let set = zones.set(RecordSetKey(owner: wildcard, type: type))
-                return set.flatMap { viewed($0, in: view) } != nil
+                return set.flatMap { applyingView($0, in: view) } != nil
             }
         }
     }
 
     /// The records of a set that pass the view's guest and mapping filters. The guest filter does
     /// not apply to records that come from no guest.
-    func chosenData(of set: RecordSet, in view: ProviderView) -> [[UInt8]] {
+    func filteredData(of set: RecordSet, in view: ProviderView) -> [[UInt8]] {
         guard isMapped(set, in: view) else { return [] }
         guard !view.filter.isEmpty, let sources = zones.sources(of: set.key) else {
             return set.data
         }
-        let isChosen = { (id: GuestID) in
+        let passesFilter = { (id: GuestID) in
             guests[id].map { view.filter.objection(to: $0.guest) == nil } ?? false
         }
-        let chosen = Set(sources.filter { isChosen($0.guest) }.map(\.data))
-        guard !chosen.isEmpty else { return [] }
+        let included = Set(sources.filter { passesFilter($0.guest) }.map(\.data))
+        guard !included.isEmpty else { return [] }
         // Data that the brake holds come from no guest at the moment, and stay with the name.
-        let others = Set(sources.map(\.data)).subtracting(chosen)
-        return set.data.filter { !others.contains($0) }
+        let excluded = Set(sources.map(\.data)).subtracting(included)
+        return set.data.filter { !excluded.contains($0) }
     }
 
     /// Whether the set's name, or a PTR set's target, is in a mapping that the view includes.
@@ -87,11 +87,11 @@ extension ReplicatedState {
     /// Marks record sets as pending for providers that filter by guest or mapping. Settings, hosts
     /// and static records may change which guest a set belongs to, though the set stays the same in
     /// our own zones.
-    mutating func markPendingForChoosers(after body: Command.Body) {
-        let choosers = settings.providers.filter { _, provider in
+    mutating func markPendingForFilteredViews(after body: Command.Body) {
+        let filteredProviders = settings.providers.filter { _, provider in
             provider.view.map { !$0.filter.isEmpty || !$0.mappings.isEmpty } ?? false
         }.keys.sorted()
-        guard !choosers.isEmpty else { return }
+        guard !filteredProviders.isEmpty else { return }
         let edited = lastSteps.compactMap { step -> RecordSetKey? in
             if case .record(let place, _, _) = step { place.key } else { nil }
         }
@@ -104,7 +104,7 @@ extension ReplicatedState {
         case .editRecords(let edit): keys = edit.changes.map(\.key) + edited
         default: return
         }
-        for name in choosers { markPending(keys, to: name) }
+        for name in filteredProviders { markPending(keys, to: name) }
     }
 
     /// Changes what a guest claims. Its names are pending for providers that choose guests even if
@@ -112,13 +112,16 @@ extension ReplicatedState {
     ///
     /// - Parameter isMoved: its tags or its pool have changed.
     mutating func setClaims(_ claims: [StampedClaim], of id: GuestID, isMoved: Bool = true) {
-        let choosers = settings.providers.filter { $0.value.view?.filter.isEmpty == false }.keys
-        let former = choosers.isEmpty ? [] : zones.keys(claimedBy: id)
+        let filteredProviders = settings.providers.filter { $0.value.view?.filter.isEmpty == false }
+            .keys
+        let former = filteredProviders.isEmpty ? [] : zones.keys(claimedBy: id)
         zones.setClaims(claims, of: id)
-        guard !choosers.isEmpty else { return }
+        guard !filteredProviders.isEmpty else { return }
         let present = zones.keys(claimedBy: id)
         guard isMoved || former != present else { return }
-        for name in choosers.sorted() { markPending(Set(former + present).sorted(), to: name) }
+        for name in filteredProviders.sorted() {
+            markPending(Set(former + present).sorted(), to: name)
+        }
     }
 
     /// Marks the aliases of these names as pending: a provider gets an alias only with its target.
@@ -141,7 +144,7 @@ extension ReplicatedState {
 // MARK: - Marks
 
 /// An ownership mark that a provider cannot store, in the form that it would have there.
-package struct KeptMark: Hashable, Sendable {
+package struct StoredMark: Hashable, Sendable {
     /// The record set that it marks.
     package let key: RecordSetKey
     /// Its text, at most `limitOctets`; empty for one that is to be forgotten.
@@ -163,8 +166,8 @@ extension ReplicatedState {
     }
 
     /// Stores ownership marks for a provider that cannot store them. An empty text removes a mark.
-    mutating func keep(_ marks: [KeptMark], for provider: String) {
-        for mark in marks where mark.text.utf8.count <= KeptMark.limitOctets {
+    mutating func storeMarks(_ marks: [StoredMark], for provider: String) {
+        for mark in marks where mark.text.utf8.count <= StoredMark.limitOctets {
             let text = mark.text.isEmpty ? nil : mark.text
             if providers[provider] != nil {
                 providers[provider]?.marks[mark.key] = text

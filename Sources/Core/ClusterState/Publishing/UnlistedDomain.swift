@@ -8,7 +8,7 @@ package struct UnlistedDomain: Hashable, Sendable {
     package let domain: DomainName
     /// The domain replaces one that the provider gets, or the list has none of our zones any more.
     /// Otherwise the list may be meant to be so.
-    package let isLoss: Bool
+    package let isLikelyMistake: Bool
 
     /// Those of all providers, sorted by provider and domain.
     package static func all(in state: borrowing ReplicatedState) -> [Self] {
@@ -33,7 +33,7 @@ package struct UnlistedDomain: Hashable, Sendable {
         return Set(mappings.map(\.domain)).sorted().map { domain in
             Self(
                 provider: provider, domain: domain,
-                isLoss: !getsAny || targets.values.contains(domain))
+                isLikelyMistake: !getsAny || targets.values.contains(domain))
         }
     }
 }

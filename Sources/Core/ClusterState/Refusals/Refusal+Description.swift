@@ -131,8 +131,8 @@ extension Refusal.Limit: CustomStringConvertible {
         case .mutes: "mutes: there can be \(Mutes.limit)"
         case .resolvers: "watched resolvers: there can be \(WatchedResolvers.limit)"
         case .keys: "keys: there can be \(UpdateKey.limit)"
-        case .aliases: "aliases: an entry can have \(OwnEntry.aliasLimit)"
-        case .entries: "entries: there can be \(OwnEntry.limit)"
+        case .aliases: "aliases: an entry can have \(ManualEntry.aliasLimit)"
+        case .entries: "entries: there can be \(ManualEntry.limit)"
         case .overrides: "aliases or addresses: a guest can have \(GuestOverrides.limit)"
         }
     }
@@ -178,9 +178,9 @@ extension Refusal.Flaw: CustomStringConvertible {
         case .setsOutside(let apex): "sets outside \(apex)"
         case .notProvisionable(let key): "\(key) cannot be made"
         case .malformedData(let key): "the data of \(key) does not fit its type"
-        case .keyCount: "a zone has 1 to \(SigningOrder.keyLimit) keys"
+        case .keyCount: "a zone has 1 to \(SigningRequest.keyLimit) keys"
         case .duplicateKeyTag: "two keys have one tag"
-        case .keyTooLong: "a key is longer than \(SigningOrder.keyLimitOctets) bytes"
+        case .keyTooLong: "a key is longer than \(SigningRequest.keyLimitOctets) bytes"
         case .missingKeyRole: "no key signs the keys, or none the zone"
         case .refreshTooLong: "signatures are to be made anew before they are made"
         case .missingSOA(let serial): "no SOA record with serial \(serial)"

@@ -86,7 +86,7 @@ extension Refusal {
         case claim(Claim)
         case ownClaim(Claim)
         case key(ClaimKey, at: IPAddress? = nil)
-        case reservations(ReservationEnd.Subject)
+        case reservations(ReservationRemoval.Subject)
         case guest(vmid: UInt32)
         case guests(vmids: [UInt32])
         case recordSet(RecordSetKey)

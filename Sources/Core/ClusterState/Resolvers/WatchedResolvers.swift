@@ -22,7 +22,7 @@ package struct WatchedResolvers: Equatable, Sendable {
     /// Sorted by address and port.
     package internal(set) var all: [WatchedResolver] = []
     /// Whether the operator has dismissed the reminder to connect a resolver.
-    package internal(set) var isStepDismissed = false
+    package internal(set) var isReminderDismissed = false
 
     /// The resolver at an endpoint; `nil` if it is not watched.
     package subscript(endpoint: Endpoint) -> WatchedResolver? {
@@ -38,32 +38,34 @@ package struct WatchedResolvers: Equatable, Sendable {
                 ($0.endpoint.address, $0.endpoint.port) < ($1.endpoint.address, $1.endpoint.port)
             }
         case .unwatch(let resolver): all.removeAll { $0.endpoint == resolver.endpoint }
-        case .dismissStep(let isDismissed): isStepDismissed = isDismissed
+        case .dismissStep(let isDismissed): isReminderDismissed = isDismissed
         }
     }
 
     /// Adds the zones that have passed a check, and forgets those that no longer exist.
     mutating func record(_ passed: WatchedResolver, among zones: ZoneSet) {
-        guard let place = all.firstIndex(where: { $0.endpoint == passed.endpoint }) else { return }
-        all[place].zones = all[place].zones.union(passed.zones).filter { zones.zones[$0] != nil }
+        guard let index = all.firstIndex(where: { $0.endpoint == passed.endpoint }) else { return }
+        all[index].zones = all[index].zones.union(passed.zones).filter { zones.zones[$0] != nil }
     }
 
     /// When a guest moves to another domain, adds the new zone to every resolver that was expected
     /// to resolve the old one.
-    mutating func follow(_ former: GuestEntry?, to entry: GuestEntry, under naming: NamingPolicy) {
+    mutating func trackDomainChange(
+        _ former: GuestEntry?, to entry: GuestEntry, under naming: NamingPolicy
+    ) {
         guard !all.isEmpty, let former else { return }
         let before = Set(former.nameStamps.keys.compactMap(\.parent))
         let after = Set(entry.nameStamps.keys.compactMap(\.parent))
         let left = before.subtracting(after).flatMap(\.selfAndAncestors)
         let entered = after.subtracting(before).compactMap(naming.zone)
-        for place in all.indices where !all[place].zones.isDisjoint(with: left) {
-            all[place].zones.formUnion(entered)
+        for index in all.indices where !all[index].zones.isDisjoint(with: left) {
+            all[index].zones.formUnion(entered)
         }
     }
 
     /// Adds to a restored backup what the cluster had before, as far as there is room.
-    mutating func merge(_ present: WatchedResolvers) {
-        for resolver in present.all where all.count < Self.limit { apply(.watch(resolver)) }
-        isStepDismissed = isStepDismissed || present.isStepDismissed
+    mutating func merge(_ current: WatchedResolvers) {
+        for resolver in current.all where all.count < Self.limit { apply(.watch(resolver)) }
+        isReminderDismissed = isReminderDismissed || current.isReminderDismissed
     }
 }

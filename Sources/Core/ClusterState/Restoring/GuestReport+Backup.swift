@@ -4,7 +4,7 @@ extension GuestReport {
     /// Adds what only a restored backup knows: the leases, and each NIC's addresses of an IP
     /// version of which the new cluster has learnt nothing else.
     mutating func complete(from backup: Guest, atSeconds now: UInt64) {
-        let isUnseen = !guest.hasBeenObserved
+        let isUnobserved = !guest.hasBeenObserved
         var isUnchanged = true
         for (index, var nic) in guest.interfaces.enumerated() {
             let former =
@@ -14,7 +14,7 @@ extension GuestReport {
                 !former.addresses.isEmpty
                 && !nic.hasConfiguredLink(of: former)
             let families = (hasMoved ? [.ipv4] : AddressFamily.allCases).filter {
-                isUnseen && !nic.contradicts(former, family: $0)
+                isUnobserved && !nic.contradicts(former, family: $0)
             }
             if nic.addressesBeforeMove.isEmpty {
                 nic.addressesBeforeMove = former.addressesBeforeMove
@@ -30,7 +30,7 @@ extension GuestReport {
             if nic.ended.isEmpty {
                 nic.ended = former.ended.filter { isKept($0.found.address.address) }
             }
-            var leased = nic.numbers
+            var leased = nic.plainAddresses
             nic.guestName = nic.guestName ?? former.guestName
             leased.formUnion(nic.ended.map(\.found.address.address))
             nic.leases = leased.sorted().compactMap {
@@ -39,7 +39,7 @@ extension GuestReport {
             guest.interfaces[index] = nic
             isUnchanged = isUnchanged && families.count == 2
         }
-        if isUnseen {
+        if isUnobserved {
             guest.hasBeenObserved = backup.hasBeenObserved && isUnchanged
             guest.interfaces += backup.interfaces.filter {
                 $0.isOtherNIC && !guest.interfaces.map(\.key).contains($0.key)
@@ -54,15 +54,15 @@ extension GuestReport {
 
 extension GuestInterface {
     /// The NIC's IP addresses, without their prefixes and origins.
-    fileprivate var numbers: Set<IPAddress> { Set(addresses.map(\.address.address)) }
+    fileprivate var plainAddresses: Set<IPAddress> { Set(addresses.map(\.address.address)) }
 
     /// Whether the NIC's addresses of a family show that the backup's are out of date: it has or
     /// uses a new one, or lacks one that it was configured with.
     fileprivate func contradicts(_ former: GuestInterface, family: AddressFamily) -> Bool {
         let used = former.addresses.filter { !$0.isGivenUp }.map(\.address.address)
-        return numbers.subtracting(former.numbers)
+        return plainAddresses.subtracting(former.plainAddresses)
             .union(Set(heard.filter(\.hasStrongEvidence).map(\.address)).subtracting(used))
-            .union(former.numbers.filter(former.isConfigured).subtracting(numbers))
+            .union(former.plainAddresses.filter(former.isConfigured).subtracting(plainAddresses))
             .contains { $0.family == family }
     }
 }

@@ -10,7 +10,7 @@ struct LaterEdits {
 
     /// A line for each, sorted within each kind.
     var lines: [String] {
-        guests + [entries, claims, provisioned, keys, watching].flatMap { $0.sorted() }
+        guests + [entries, claims, provisioned, keys, mutesAndResolvers].flatMap { $0.sorted() }
     }
 
     private var guests: [String] {
@@ -38,7 +38,7 @@ struct LaterEdits {
 
     private var provisioned: [String] {
         let reservations = Set(present.reservations).subtracting(backup.reservations)
-        let records = present.provisionNotes.keys.filter {
+        let records = present.provisionMetadata.keys.filter {
             present.zones.provisioned[$0] != backup.zones.provisioned[$0]
         }
         return reservations.map { "Foreman's reservation of \($0.address)" }
@@ -58,7 +58,7 @@ struct LaterEdits {
             }
     }
 
-    private var watching: [String] {
+    private var mutesAndResolvers: [String] {
         let mutes = Set(present.mutes.sorted).subtracting(backup.mutes.sorted)
         let resolvers = Set(present.resolvers.all.map(\.endpoint))
             .subtracting(backup.resolvers.all.map(\.endpoint))

@@ -12,9 +12,9 @@ struct RemovedKeys: Sendable {
     mutating func record(_ name: String, atSeconds time: UInt64) {
         seconds[name] = max(time, seconds[name] ?? 0)
         guard seconds.count > Self.limit,
-            let first = seconds.min(by: { ($0.value, $0.key) < ($1.value, $1.key) })
+            let oldest = seconds.min(by: { ($0.value, $0.key) < ($1.value, $1.key) })
         else { return }
-        seconds[first.key] = nil
+        seconds[oldest.key] = nil
     }
 
     mutating func merge(_ other: RemovedKeys) {
@@ -29,14 +29,14 @@ struct RemovedKeys: Sendable {
         guard backup.markingCluster == present.markingCluster else { return [] }
         // Before level 9 no removal was recorded, but a cluster knows its own past. Its id proves
         // nothing: a reinstalled host founds an empty cluster with the same one.
-        let isOwnPast =
+        let isOwnBackup =
             !backup.rules.tracksRestores && backup.index <= present.index
             && backup.members.keys.contains {
                 present.members[$0] != nil || present.formerMembers.contains($0)
             }
         return backup.updateKeys.keys.sorted().filter { name in
             let isRecorded = present.removedKeys.seconds[name].map { $0 >= backup.clockSeconds }
-            return present.updateKeys[name] == nil && (isOwnPast || isRecorded == true)
+            return present.updateKeys[name] == nil && (isOwnBackup || isRecorded == true)
         }
     }
 }

@@ -12,7 +12,7 @@ extension ReplicatedState {
     /// a restore that is under way. A backup needs neither.
     package mutating func trimForBackup() {
         zones.forgetJournals()
-        backupStage = nil
+        stagedBackup = nil
     }
 
     /// Takes the guests' notes out of a backup. A guest that was not read again still has them.
@@ -29,8 +29,8 @@ extension ReplicatedState {
     ///
     /// - Parameter keys: the keys of the signed zones, sealed with the new cluster's secret.
     /// - Parameter updateSecrets: the same of the keys for dynamic updates, by name.
-    package mutating func handOver(
-        to successor: ClusterID, keys: [DomainName: [ZoneKey]],
+    package mutating func prepareRestore(
+        into successor: ClusterID, keys: [DomainName: [ZoneKey]],
         updateSecrets: [String: [UInt8]] = [:]
     ) {
         for (name, sealed) in updateSecrets { updateKeys[name]?.sealedSecret = sealed }
@@ -42,10 +42,10 @@ extension ReplicatedState {
 
     /// Why this cluster cannot continue from a backup: it has records, zones or keys that the
     /// backup lacks. Those of the backup are accepted, so that a restore can be repeated.
-    package func objection(toRestoring backup: ReplicatedState) -> Refusal? {
+    package func refusal(ofRestoring backup: ReplicatedState) -> Refusal? {
         let statics = backup.zones.statics
-        let strange = zones.statics.sets.filter { statics.sets[$0.key] != $0.value }
-        if let key = strange.keys.min() { return .ownRecords(key) }
+        let notInBackup = zones.statics.sets.filter { statics.sets[$0.key] != $0.value }
+        if let key = notInBackup.keys.min() { return .ownRecords(key) }
         if let apex = zones.statics.zones.keys.filter({ statics.zones[$0] == nil }).min() {
             return .ownZone(apex)
         }
@@ -57,7 +57,7 @@ extension ReplicatedState {
 
     /// The claims in a backup whose address or key this cluster has given out otherwise, sorted.
     package func claimsDisplaced(in backup: ReplicatedState) -> [Claim] {
-        Set(claims.flatMap { rivals(of: $0, in: backup) })
+        Set(claims.flatMap { conflictingClaims(with: $0, in: backup) })
             .sorted { $0.scopedAddress < $1.scopedAddress }
     }
 
@@ -73,14 +73,16 @@ extension ReplicatedState {
                 }
         }
         .compactMap { claim in
-            rivals(of: claim, in: backup).first { $0.expiresAtSeconds == nil }.map { (claim, $0) }
+            conflictingClaims(with: claim, in: backup).first { $0.expiresAtSeconds == nil }.map {
+                (claim, $0)
+            }
         }
         .sorted { $0.unused.scopedAddress < $1.unused.scopedAddress }
     }
 
     /// The claims in a backup that have to make way for one of this cluster.
-    private func rivals(of claim: Claim, in backup: ReplicatedState) -> [Claim] {
-        guard !yields(claim, to: backup) else { return [] }
+    private func conflictingClaims(with claim: Claim, in backup: ReplicatedState) -> [Claim] {
+        guard !isSupersededOffer(claim, in: backup) else { return [] }
         return [backup.claim(on: claim.scopedAddress), backup.claim(of: claim.key, in: claim.pool)]
             .compactMap(\.self)
             .filter { ($0.pool, $0.key, $0.address) != (claim.pool, claim.key, claim.address) }
@@ -88,7 +90,7 @@ extension ReplicatedState {
 
     /// Whether a claim is an open offer, and a backup has confirmed its address for the same key in
     /// another pool. A restore then keeps the backup's claim, which does not expire.
-    private func yields(_ claim: Claim, to backup: ReplicatedState) -> Bool {
+    private func isSupersededOffer(_ claim: Claim, in backup: ReplicatedState) -> Bool {
         guard rules.replay.restoresOverlappingClaims, claim.isOffer, claim.expiresAtSeconds != nil,
             let confirmed = backup.claim(on: claim.scopedAddress)
         else { return false }
@@ -100,9 +102,9 @@ extension ReplicatedState {
     /// although the backup differs; a line each.
     package func editsKept(whenRestoring backup: ReplicatedState) -> [String] {
         var restored = backup
-        restored.keepNetworks(of: self)
-        let networks = restored.givenSettings.addedNetworks.filter {
-            !backup.givenSettings.addedNetworks.contains($0)
+        restored.carryOverNetworks(from: self)
+        let networks = restored.configuredSettings.addedNetworks.filter {
+            !backup.configuredSettings.addedNetworks.contains($0)
         }
         return LaterEdits(present: self, backup: backup).lines
             + networks.map { "network \($0.name)" }
@@ -110,66 +112,66 @@ extension ReplicatedState {
 
     /// Replaces the state with a backup's, keeping this cluster's members and what it has learnt or
     /// given out since it was founded.
-    mutating func resume(from backup: consuming ReplicatedState) -> [ZoneChange] {
-        let present = self
+    mutating func replaceState(with backup: consuming ReplicatedState) -> [ZoneChange] {
+        let running = self
         self = backup
         orderOffset = order
-        keepMembership(of: present)
-        restamp()
-        if clockSeconds > present.clockSeconds { setClock(backTo: present.clockSeconds) }
-        clockSeconds = present.clockSeconds
-        advancedSeconds = present.advancedSeconds
+        carryOverMembership(from: running)
+        rebaseLogIndexes()
+        if clockSeconds > running.clockSeconds { setClock(backTo: running.clockSeconds) }
+        clockSeconds = running.clockSeconds
+        leaderClockSeconds = running.leaderClockSeconds
         // The zones are replaced as a whole, so single changes are of no interest.
-        _ = level < present.level ? raiseLevel(to: present.level) : []
-        keepNetworks(of: present)
-        devices.merge(present.devices)
-        keepGuests(of: present)
-        behindGuests.merge(present.behindGuests)
-        for key in present.mutes.sorted where mutes.count < Mutes.limit { mutes[key] = true }
-        resolvers.merge(present.resolvers)
-        keepAddresses(of: present)
-        keepKeys(of: present)
-        keepAllPointers()
-        keepLedgers(of: present)
-        if rules.tracksRestores { awaitProviders(missingFrom: present) }
+        _ = level < running.level ? raiseLevel(to: running.level) : []
+        carryOverNetworks(from: running)
+        devices.merge(running.devices)
+        carryOverGuests(from: running)
+        behindGuests.merge(running.behindGuests)
+        for key in running.mutes.sorted where mutes.count < Mutes.limit { mutes[key] = true }
+        resolvers.merge(running.resolvers)
+        carryOverAddresses(from: running)
+        carryOverKeys(from: running)
+        reserveClaimedPTRRecords()
+        carryOverLedgers(from: running)
+        if rules.tracksRestores { awaitProviders(missingFrom: running) }
         _ = rederive()
         // What waiting settings would remove has to be found out anew.
-        if let pending = present.pendingSettings {
-            _ = configure(pending.settings, ConfigureTerms())
+        if let pending = running.pendingSettings {
+            _ = configure(pending.settings, ConfigureConditions())
         }
-        markEverythingPending(after: present)
-        let changes = zones.succeed(present.zones, atSeconds: clockSeconds)
-        continueCopies(after: present)
+        markEverythingPending(after: running)
+        let changes = zones.succeed(running.zones, atSeconds: clockSeconds)
+        mergeTransferVerdicts(from: running)
         return changes
     }
 
     /// Lets the restored zones replace the copies that either cluster has given to secondaries.
-    private mutating func continueCopies(after present: ReplicatedState) {
+    private mutating func mergeTransferVerdicts(from running: ReplicatedState) {
         let saved = transferVerdicts
         if rules.knowsOwnCopies {
-            transferVerdicts = present.transferVerdicts
-            transferVerdicts.resume(from: saved, after: present.zones, among: zones)
+            transferVerdicts = running.transferVerdicts
+            transferVerdicts.resume(from: saved, after: running.zones, among: zones)
         } else {
-            transferVerdicts = present.transferVerdicts.restoring(zones)
+            transferVerdicts = running.transferVerdicts.restoring(zones)
         }
     }
 
     /// Carries the running cluster's members, Raft position, secrets and hosts over into the
     /// restored state.
-    private mutating func keepMembership(of present: ReplicatedState) {
-        keepLog(of: present)
-        replay = present.replay
-        adoptionIndex = present.adoptionIndex
-        beforeLeapSeconds = present.beforeLeapSeconds
-        backupStage = nil
-        staticIndex.stages = [:]
+    private mutating func carryOverMembership(from running: ReplicatedState) {
+        copyLogState(from: running)
+        replay = running.replay
+        adoptionIndex = running.adoptionIndex
+        beforeClockJumpSeconds = running.beforeClockJumpSeconds
+        stagedBackup = nil
+        staticIndex.stagedImports = [:]
         pendingSettings = nil
-        lastSettingsVersion = present.lastSettingsVersion + 1
+        lastSettingsVersion = running.lastSettingsVersion + 1
         settingsVersion = lastSettingsVersion
-        guard !present.hosts.isEmpty else { return }
+        guard !running.hosts.isEmpty else { return }
         let former = links
-        hosts = present.hosts
-        links = present.links
+        hosts = running.hosts
+        links = running.links
         // A prefix that nobody knows would never end, nor would the backup's addresses in it.
         for (node, host) in former {
             links[node]?.prefixes.merge(host.prefixes) { new, old in
@@ -181,7 +183,7 @@ extension ReplicatedState {
     }
 
     /// Rewrites the log indexes in a restored backup, so that they compare with this cluster's.
-    private mutating func restamp() {
+    private mutating func rebaseLogIndexes() {
         staticIndex.version = index
         for place in revisions.indices {
             revisions[place].index = nil
@@ -190,7 +192,7 @@ extension ReplicatedState {
         for (place, note) in staticIndex.notes {
             // An undo leaves alone what was edited after the change.
             let apex = place.outer ?? zones.apex(of: place.key.owner)
-            let isLater = apex.flatMap(reversibleVersion).map { note.version > $0 } ?? true
+            let isLater = apex.flatMap(undoableVersion).map { note.version > $0 } ?? true
             let set = zones.statics[place]
             staticIndex.put(
                 StaticNote(
@@ -203,30 +205,32 @@ extension ReplicatedState {
     }
 
     /// Carries the running cluster's added networks over, unless they clash with the backup's.
-    private mutating func keepNetworks(of present: ReplicatedState) {
-        for added in present.givenSettings.addedNetworks {
-            let restored = givenSettings.addedNetworks.map(\.network)
-            let rivals =
+    private mutating func carryOverNetworks(from running: ReplicatedState) {
+        for added in running.configuredSettings.addedNetworks {
+            let restored = configuredSettings.addedNetworks.map(\.network)
+            let existing =
                 added.network.isAmendment
                 ? restored : settings.networks + restored.filter(\.isAmendment)
-            guard !rivals.contains(where: added.clashes) else { continue }
-            let new = givenSettings.applying(NetworkChange(from: nil, to: added))
-            if (try? new.joined.resolvedZones(by: rules)) != nil { givenSettings = new }
+            guard !existing.contains(where: added.clashes) else { continue }
+            let new = configuredSettings.applying(NetworkChange(from: nil, to: added))
+            if (try? new.withAddedNetworksMerged.resolvedZones(by: rules)) != nil {
+                configuredSettings = new
+            }
         }
     }
 
     /// Merges the running cluster's guests into the restored state as newer reports. Marks the
     /// backup's other guests as awaited, since they may not have been restored yet.
-    private mutating func keepGuests(of present: ReplicatedState) {
+    private mutating func carryOverGuests(from running: ReplicatedState) {
         for id in guests.keys.sorted() where rules.replay.awaitsRestoredGuests {
             guard var entry = guests[id], entry.goneAtSeconds == nil || entry.isMissing else {
                 continue
             }
-            entry.awaitedUntilSeconds = clockSeconds.adding(GuestEntry.awaitedSeconds)
-            derive(entry, atSeconds: clockSeconds)
+            entry.awaitedUntilSeconds = clockSeconds.adding(GuestEntry.restoreWaitSeconds)
+            deriveClaims(entry, atSeconds: clockSeconds)
         }
         // What an earlier restore still waits for has not been seen.
-        for (id, entry) in present.guests.sorted(by: { $0.key < $1.key })
+        for (id, entry) in running.guests.sorted(by: { $0.key < $1.key })
         where entry.awaitedUntilSeconds == nil {
             // A guest that was made anew from Proxmox's own backup may have another identity.
             let hiding = entry.hiding ?? guest(numbered: id.vmid)?.hiding
@@ -239,96 +243,98 @@ extension ReplicatedState {
                 report.complete(from: backup, atSeconds: clockSeconds)
             }
             store(report)
-            guard var kept = guests[id] else { continue }
-            kept.hiding = hiding
-            kept.goneAtSeconds = entry.goneAtSeconds
-            kept.cededLabels.formUnion(entry.cededLabels)
-            if !entry.guest.overrides.isEmpty { kept.set(kept.reported, entry.guest.overrides) }
-            derive(kept, atSeconds: clockSeconds)
+            guard var merged = guests[id] else { continue }
+            merged.hiding = hiding
+            merged.goneAtSeconds = entry.goneAtSeconds
+            merged.reassignedLabels.formUnion(entry.reassignedLabels)
+            if !entry.guest.overrides.isEmpty {
+                merged.update(merged.reported, entry.guest.overrides)
+            }
+            deriveClaims(merged, atSeconds: clockSeconds)
         }
     }
 
     /// Carries the running cluster's claims, entries, reservations and provisioned records over
     /// into the restored state. They win over conflicting ones of the backup.
-    private mutating func keepAddresses(of present: ReplicatedState) {
-        let staying = present.claims.filter { !present.yields($0, to: self) }
-        for rival in present.claimsDisplaced(in: self) {
-            claimTable.remove(rival.slot)
-            endReservations(of: rival)
+    private mutating func carryOverAddresses(from running: ReplicatedState) {
+        let staying = running.claims.filter { !running.isSupersededOffer($0, in: self) }
+        for displaced in running.claimsDisplaced(in: self) {
+            claimTable.remove(displaced.slot)
+            endReservations(of: displaced)
         }
         // All are chosen before any is added, since their order differs from host to host.
         let kept = staying.filter { claim in
             guard let known = self.claim(of: claim.key, in: claim.pool) else { return true }
-            if present.rules.replay.restoresOverlappingClaims, known.address != claim.address {
+            if running.rules.replay.restoresOverlappingClaims, known.address != claim.address {
                 return true
             }
             // An offer does not take back what was confirmed.
             return known.expiresAtSeconds != nil
         }
         for claim in kept { claimTable.put(claim) }
-        let ended = present.endedClaims.claims.values.filter { claim(on: $0.scopedAddress) == nil }
-        remember(ended: ended.sorted { $0.slot < $1.slot })
-        for entry in present.entries.all.values { entries.put(entry, at: entry.address) }
-        for reservation in present.reservations { reservationTable.put(reservation) }
-        endedReservations = present.endedReservations
-        for allocation in present.allocations where allocationTable[allocation.number] == nil {
+        let ended = running.endedClaims.claims.values.filter { claim(on: $0.scopedAddress) == nil }
+        recordEnded(claims: ended.sorted { $0.slot < $1.slot })
+        for entry in running.entries.all.values { entries.put(entry, at: entry.address) }
+        for reservation in running.reservations { reservationTable.put(reservation) }
+        endedReservations = running.endedReservations
+        for allocation in running.allocations where allocationTable[allocation.number] == nil {
             allocationTable.put(allocation)
         }
-        for (key, note) in present.provisionNotes.sorted(by: { $0.key < $1.key }) {
-            provisionNotes[key] = note
-            zones.setProvisioned(present.zones.provisioned[key], at: key, isRequested: true)
+        for (key, note) in running.provisionMetadata.sorted(by: { $0.key < $1.key }) {
+            provisionMetadata[key] = note
+            zones.setProvisioned(running.zones.provisioned[key], at: key, isRequested: true)
         }
     }
 
     /// Carries the running cluster's provider approvals and ownership marks into the restored
     /// state.
-    private mutating func keepLedgers(of present: ReplicatedState) {
-        let all = present.formerProviders.merging(present.providers) { $1 }
+    private mutating func carryOverLedgers(from running: ReplicatedState) {
+        let all = running.formerProviders.merging(running.providers) { $1 }
         for (name, ledger) in all where !ledger.zones.isEmpty || !ledger.marks.isEmpty {
             if providers[name]?.address == ledger.address {
-                providers[name]?.keep(ledger)
+                providers[name]?.merge(ledger)
                 continue
             }
             if formerProviders[name]?.address != ledger.address {
                 formerProviders[name] = ProviderLedger()
                 formerProviders[name]?.address = ledger.address
             }
-            formerProviders[name]?.keep(ledger)
+            formerProviders[name]?.merge(ledger)
         }
-        for (name, ledger) in present.guestLedgers where ledger.zone.approvedAtSeconds != nil {
-            if guestLedgers[name]?.address == ledger.address {
+        for (name, ledger) in running.ipamLedgers where ledger.zone.approvedAtSeconds != nil {
+            if ipamLedgers[name]?.address == ledger.address {
                 approve("", at: name)
             } else {
-                formerGuestLedgers[name] = ledger
-                formerGuestLedgers[name]?.clearAll()
+                formerIPAMLedgers[name] = ledger
+                formerIPAMLedgers[name]?.clearAll()
             }
         }
     }
 
     /// Notes the backup's providers that the running cluster is not connected to.
-    private mutating func awaitProviders(missingFrom present: ReplicatedState) {
-        let connected = present.settings.providerNames.subtracting(present.awaitedProviders)
+    private mutating func awaitProviders(missingFrom running: ReplicatedState) {
+        let connected = running.settings.providerNames.subtracting(running.awaitedProviders)
         awaitedProviders = awaitedProviders.union(settings.providerNames).subtracting(connected)
     }
 
     /// Marks all records and guests as pending after a restore, since providers may hold data from
     /// either the lost cluster or this one.
-    private mutating func markEverythingPending(after present: ReplicatedState) {
-        let keys = [zones, present.zones].flatMap {
+    private mutating func markEverythingPending(after running: ReplicatedState) {
+        let keys = [zones, running.zones].flatMap {
             $0.contents.map(\.key).filter($0.isForProviders)
         }
         for (name, ledger) in providers {
             for key in ledger.pending.keys { providers[name]?.markPending(key, since: index) }
-            markPending(keys + (present.providers[name]?.pending ?? [:]).keys, to: name)
+            markPending(keys + (running.providers[name]?.pending ?? [:]).keys, to: name)
         }
-        for (name, ledger) in guestLedgers { markPending(Array(ledger.pending.keys), to: name) }
+        for (name, ledger) in ipamLedgers { markPending(Array(ledger.pending.keys), to: name) }
         markPendingForIPAM(guests.keys)
     }
 }
 
 extension ProviderLedger {
     /// Merges in another ledger's zone approvals and ownership marks.
-    fileprivate mutating func keep(_ other: ProviderLedger) {
+    fileprivate mutating func merge(_ other: ProviderLedger) {
         zones.merge(other.zones) { own, other in own.approvedAtSeconds == nil ? other : own }
         marks.merge(other.marks) { $1 }
     }

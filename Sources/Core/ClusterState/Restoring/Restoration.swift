@@ -27,7 +27,7 @@ package struct Restoration: Hashable, Sendable {
 
 extension Command.Body {
     /// Whether marks of another cluster at providers may count as ours after this command.
-    package var bringsMarks: Bool {
+    package var adoptsOwnershipMarks: Bool {
         if case .restoreBackup = self { return true }
         guard case .restoreState(let restoration) = self else { return false }
         return restoration.marks != nil
@@ -53,9 +53,9 @@ extension ReplicatedState {
             guard allocationTable.allocations.count < ClaimTable.limit else { break }
             allocationTable.put(allocation)
         }
-        let settled = !restoration.claims.isEmpty ? commitZones() : []
+        let committed = !restoration.claims.isEmpty ? commitZones() : []
         let changes = zones.goOn(above: restoration.serials, atSeconds: clockSeconds)
         markPending(changes)
-        return (.done, settled + changes)
+        return (.done, committed + changes)
     }
 }

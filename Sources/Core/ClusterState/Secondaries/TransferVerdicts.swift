@@ -2,8 +2,8 @@ package import Inventory
 import Records
 package import Zones
 
-/// Which of the secondaries' copies may be replaced; `CopyRules` decides by it. A secondary may
-/// have the only copy of a zone, from a cluster that was lost or from another server.
+/// Which of the secondaries' copies may be replaced; `SecondaryCopyPolicy` decides by it. A
+/// secondary may have the only copy of a zone, from a cluster that was lost or from another server.
 package struct TransferVerdicts: Hashable, Sendable {
     /// The verdict on all copies of a zone.
     package enum Verdict: Hashable, Sendable {
@@ -39,17 +39,17 @@ package struct TransferVerdicts: Hashable, Sendable {
 
     /// Adds verdicts on zones that exist, of which the first stays unless a person approves. Of the
     /// new lineages it takes the continued serials, the first transfer and the findings.
-    mutating func settle(_ new: TransferVerdicts, isApproval: Bool, among zones: ZoneSet) {
+    mutating func merge(_ new: TransferVerdicts, isApproval: Bool, among zones: ZoneSet) {
         for (apex, verdict) in new.byZone where zones.zones[apex] != nil {
             if isApproval || byZone[apex] == nil { byZone[apex] = verdict }
         }
         for (apex, lineage) in new.lineages {
             extend(apex, by: lineage.continued, among: zones)
-            if !lineage.continued.isEmpty { adoptSigners(of: lineage, in: apex) }
+            if !lineage.continued.isEmpty { copyInlineSigners(of: lineage, in: apex) }
             guard zones.zones[apex] != nil, lineages[apex]?.first != nil else { continue }
-            var rules = CopyRules(of: apex, among: zones, self)
-            rules.record(lineage)
-            lineages[apex] = rules.lineage
+            var policy = SecondaryCopyPolicy(of: apex, among: zones, self)
+            policy.record(lineage)
+            lineages[apex] = policy.lineage
         }
     }
 
@@ -86,7 +86,7 @@ extension TransferVerdicts {
     }
 
     /// Notes where the serials of new zones begin, and where those of removed ones end.
-    mutating func follow(_ changes: [ZoneChange], among zones: ZoneSet) {
+    mutating func trackZoneChanges(_ changes: [ZoneChange], among zones: ZoneSet) {
         for apex in changes.map(\.apex) {
             let first = lineages[apex]?.first
             if let zone = zones.zones[apex] {
@@ -95,15 +95,16 @@ extension TransferVerdicts {
                 // Until the zone returns, its secondaries may follow another server.
                 lineage.extend(lineage.serials(upTo: zones.serials[apex]), isSigned: false)
                 lineage.begin(at: nil)
-                lineage.findings = lineage.signers
+                lineage.findings = lineage.inlineSigners
                 lineages[apex] = lineage
             }
         }
     }
 
     /// Lets a zone continue copies that have these serials.
-    mutating func extend(_ apex: DomainName, by ranges: [ZoneLineage.Serials], among zones: ZoneSet)
-    {
+    mutating func extend(
+        _ apex: DomainName, by ranges: [ZoneLineage.SerialRange], among zones: ZoneSet
+    ) {
         guard !ranges.isEmpty else { return }
         lineages[apex, default: ZoneLineage()].extend(ranges, isSigned: zones.signed[apex] != nil)
     }
@@ -118,7 +119,7 @@ extension TransferVerdicts {
         let lineages = zones.zones.mapValues { zone in
             let lineage = own.lineages[zone.apex] ?? ZoneLineage()
             return ZoneLineage(
-                continued: lineage.serials(upTo: zone.serial), findings: lineage.signers)
+                continued: lineage.serials(upTo: zone.serial), findings: lineage.inlineSigners)
         }
         return TransferVerdicts(lineages: lineages)
     }
@@ -131,26 +132,26 @@ extension TransferVerdicts {
         for (apex, zone) in zones.zones {
             let saved = backup.lineages[apex] ?? ZoneLineage()
             var ranges = lineages[apex]?.serials(upTo: former.serials[apex]) ?? []
-            ranges += saved.serials(upTo: zone.serial, goesOn: true)
+            ranges += saved.serials(upTo: zone.serial, mayHaveTransferred: true)
             if backup.byZone[apex] == .allowed {
                 ranges.append(.init(first: nil, last: zone.serial))
             }
             extend(apex, by: ranges, among: zones)
             lineages[apex, default: ZoneLineage()].begin(at: zone.serial)
-            adoptSigners(of: saved, in: apex)
+            copyInlineSigners(of: saved, in: apex)
         }
     }
 
     /// Takes over which secondaries sign by themselves, from a lineage that is continued.
-    private mutating func adoptSigners(of former: ZoneLineage, in apex: DomainName) {
-        for secondary in former.signers.keys.sorted() {
+    private mutating func copyInlineSigners(of former: ZoneLineage, in apex: DomainName) {
+        for secondary in former.inlineSigners.keys.sorted() {
             lineages[apex, default: ZoneLineage()].record(.signsItself, of: secondary)
         }
     }
 
     /// Notes that a zone is signed here, so that keys at a secondary may be ours from now on.
-    mutating func forgetSigners(of apex: DomainName) {
-        for secondary in lineages[apex]?.signers.keys.sorted() ?? [] {
+    mutating func clearInlineSigners(of apex: DomainName) {
+        for secondary in lineages[apex]?.inlineSigners.keys.sorted() ?? [] {
             lineages[apex]?.findings[secondary] = .ours
         }
     }

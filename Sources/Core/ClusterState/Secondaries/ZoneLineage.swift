@@ -4,7 +4,7 @@ package import Records
 /// each secondary was found to have.
 package struct ZoneLineage: Hashable, Sendable {
     /// The serials from `first` to `last`.
-    package struct Serials: Hashable, Sendable {
+    package struct SerialRange: Hashable, Sendable {
         /// `nil` if every earlier serial is among them.
         package let first: SerialNumber?
         package let last: SerialNumber
@@ -47,11 +47,11 @@ package struct ZoneLineage: Hashable, Sendable {
     /// The first of these that it has transferred. No copy of ours has an earlier one.
     package var transferred: SerialNumber?
     /// The serials from before a restore, an import, a reset or a merge.
-    package internal(set) var continued: [Serials]
+    package internal(set) var continued: [SerialRange]
     /// By the secondary's address and port. One that has shown nothing yet is missing.
     package var findings: [String: Finding]
 
-    package init(continued: [Serials] = [], findings: [String: Finding] = [:]) {
+    package init(continued: [SerialRange] = [], findings: [String: Finding] = [:]) {
         self.continued = continued
         self.findings = findings
     }
@@ -62,24 +62,27 @@ package struct ZoneLineage: Hashable, Sendable {
     }
 
     /// The findings about secondaries that sign by themselves.
-    var signers: [String: Finding] { findings.filter { $0.value == .signsItself } }
+    var inlineSigners: [String: Finding] { findings.filter { $0.value == .signsItself } }
 
     /// Whether a serial is from before a restore, an import, a reset or a merge.
     func continues(_ serial: SerialNumber) -> Bool { continued.contains { $0.contains(serial) } }
 
     /// The serials that this cluster has made or continues, up to the zone's `last` one.
     ///
-    /// - Parameter goesOn: the cluster may have transferred the zone since, as after a backup.
-    func serials(upTo last: SerialNumber?, goesOn: Bool = false) -> [Serials] {
-        guard let start = transferred ?? (goesOn ? first : nil), let last else { return continued }
-        return continued + [Serials(first: start, last: last)]
+    /// - Parameter mayHaveTransferred: the cluster may have transferred the zone since, as after a
+    ///   backup.
+    func serials(upTo last: SerialNumber?, mayHaveTransferred: Bool = false) -> [SerialRange] {
+        guard let start = transferred ?? (mayHaveTransferred ? first : nil), let last else {
+            return continued
+        }
+        return continued + [SerialRange(first: start, last: last)]
     }
 
     /// Lets the cluster's own serials begin anew; `nil` while the zone does not exist.
     mutating func begin(at serial: SerialNumber?) { (first, transferred) = (serial, nil) }
 
     /// Adds continued serials, which ends the hold on copies among them that lose no signatures.
-    mutating func extend(_ ranges: [Serials], isSigned: Bool) {
+    mutating func extend(_ ranges: [SerialRange], isSigned: Bool) {
         for range in ranges where !continued.contains(range) { continued.append(range) }
         continued = Array(continued.suffix(Self.limit))
         for (secondary, copy) in foreign

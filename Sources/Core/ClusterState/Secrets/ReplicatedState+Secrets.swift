@@ -6,7 +6,7 @@ extension ReplicatedState {
     package static let secretLimit = 8
 
     /// The cluster's secret; `nil` before one was made.
-    package var secret: KeptSecret? { secrets.last }
+    package var secret: StoredSecret? { secrets.last }
 
     /// Whether a new secret is due: there is none, no member can decrypt it, or a former member
     /// knows it.
@@ -29,7 +29,7 @@ extension ReplicatedState {
         guard offer.id == latest + 1 else {
             return .refused(.unknownSecret(id: offer.id))
         }
-        var kept = KeptSecret(id: offer.id, madeAtSeconds: clockSeconds)
+        var kept = StoredSecret(id: offer.id, madeAtSeconds: clockSeconds)
         for copy in offer.copies where isUsable(copy) { kept.copies[copy.node] = copy }
         guard !kept.copies.isEmpty else {
             return .refused(.unusableSecret(id: offer.id))
@@ -47,7 +47,8 @@ extension ReplicatedState {
     /// The numbers of the secrets that something is encrypted with.
     package var usedSecrets: Set<UInt64> {
         let sealed = zones.signed.values.flatMap(\.keys).map(\.sealedPrivateKey)
-        return Set((sealed + updateKeys.values.map(\.sealedSecret)).compactMap(SealedForm.secretID))
+        return Set(
+            (sealed + updateKeys.values.map(\.sealedSecret)).compactMap(SealedHeader.secretID))
     }
 
     /// The index in `secrets` of the oldest one that encrypts nothing, never the latest.
@@ -91,9 +92,9 @@ extension ReplicatedState {
     }
 
     /// Takes a secret from a snapshot.
-    mutating func restore(_ secret: KeptSecret) throws(ClusterStateError) {
+    mutating func restore(_ secret: StoredSecret) throws(ClusterStateError) {
         guard secret.id > (self.secret?.id ?? 0), secrets.count < Self.secretLimit else {
-            throw .meaningless(field: "snapshot.secrets")
+            throw .invalidValue(field: "snapshot.secrets")
         }
         secrets.append(secret)
     }

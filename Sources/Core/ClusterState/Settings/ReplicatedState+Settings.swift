@@ -4,25 +4,27 @@ import Zones
 
 extension ReplicatedState {
     /// The settings of the file that are in force.
-    package var fileSettings: ClusterSettings { givenSettings.withoutAddedNetworks }
+    package var fileSettings: ClusterSettings { configuredSettings.withoutAddedNetworks }
 
     /// The settings of the file that wait for approval, else those in force.
     package var latestFileSettings: ClusterSettings { latestSettings.withoutAddedNetworks }
 
-    /// As `givenSettings`, but those that wait for approval, if any do.
-    package var latestSettings: ClusterSettings { pendingSettings?.settings ?? givenSettings }
+    /// As `configuredSettings`, but those that wait for approval, if any do.
+    package var latestSettings: ClusterSettings { pendingSettings?.settings ?? configuredSettings }
 
     /// Replaces the settings of the file, or keeps them pending if published names would go.
-    mutating func configure(_ file: ClusterSettings, _ terms: ConfigureTerms) -> CommandResult {
+    mutating func configure(_ file: ClusterSettings, _ conditions: ConfigureConditions)
+        -> CommandResult
+    {
         let latest = pendingSettings?.version ?? settingsVersion
-        if let base = terms.base, base != latest {
+        if let base = conditions.base, base != latest {
             return (.refused(.settingsConflict(version: latest)), [])
         }
         awaitedProviders.subtract(file.providerNames)
         var new = file
         new.addedNetworks = latestSettings.addedNetworks
         // A run without an agent approves its file unseen, so the brake still applies.
-        return replaceSettings(by: new, mayWait: !terms.isApproved)
+        return replaceSettings(by: new, mayWait: !conditions.isApproved)
     }
 
     /// Adds, changes or removes networks, or keeps the changes pending if published names would go.
@@ -30,34 +32,34 @@ extension ReplicatedState {
     mutating func apply(_ changes: [NetworkChange], undoing revision: Revision? = nil)
         -> CommandResult
     {
-        if let refusal = changes.compactMap(objection).first { return (.refused(refusal), []) }
-        let waiting = pendingSettings
-        let given = givenSettings
+        if let refusal = changes.compactMap(refusal).first { return (.refused(refusal), []) }
+        let pending = pendingSettings
+        let given = configuredSettings
         let result = replaceSettings(
             by: changes.reduce(given) { $0.applying($1) }, mayWait: revision == nil,
             as: revision == nil ? .unreviewed : .approved, undoing: revision)
-        guard let waiting, result.outcome.refusal == nil else { return result }
+        guard let pending, result.outcome.refusal == nil else { return result }
         let isHeld = pendingSettings != nil
         let rebased = changes.map {
             rules.replay.rebasesNetworkChanges
-                ? $0.rebased(onto: waiting.settings, from: given) : $0
+                ? $0.rebased(onto: pending.settings, from: given) : $0
         }
-        let rest = replaceSettings(by: rebased.reduce(waiting.settings) { $0.applying($1) })
+        let rest = replaceSettings(by: rebased.reduce(pending.settings) { $0.applying($1) })
         return (isHeld ? rest.outcome : result.outcome, result.changes + rest.changes)
     }
 
     /// Takes the change of a network out of the settings that wait for approval.
-    mutating func withdrawWaiting(by reversal: NetworkChange) -> CommandResult {
-        if let rest = pendingSettings?.settings.applying(reversal), rest != givenSettings {
+    mutating func withdrawPending(by reversal: NetworkChange) -> CommandResult {
+        if let rest = pendingSettings?.settings.applying(reversal), rest != configuredSettings {
             return replaceSettings(by: rest)
         }
         pendingSettings = nil
         return (.done, [])
     }
 
-    private func objection(to change: NetworkChange) -> Refusal? {
-        let added = givenSettings.addedNetworks
-        guard givenSettings.subject(of: change) == change.former
+    private func refusal(of change: NetworkChange) -> Refusal? {
+        let added = configuredSettings.addedNetworks
+        guard configuredSettings.addedNetwork(changedBy: change) == change.former
         else { return .networkChanged(name: change.name) }
         guard let new = change.new else { return nil }
         if let other = added.first(where: { $0 != change.former && new.clashes(with: $0.network) })
@@ -71,18 +73,18 @@ extension ReplicatedState {
     /// Puts new settings in force or, with `mayWait`, holds them for approval if they would remove
     /// published names.
     ///
-    /// - Parameter new: as `givenSettings`.
+    /// - Parameter new: as `configuredSettings`.
     mutating func replaceSettings(
         by new: ClusterSettings, mayWait: Bool = true, as change: SettingsChange = .unreviewed,
         undoing revision: Revision? = nil
     ) -> CommandResult {
         let resolved: ZoneSettings
         do {
-            resolved = try new.joined.resolvedZones(by: rules)
+            resolved = try new.withAddedNetworksMerged.resolvedZones(by: rules)
         } catch {
             return (.refused(.settingsUnusable(error)), [])
         }
-        let losses = mayWait ? losses(under: new.joined, resolved) : [:]
+        let losses = mayWait ? lostNames(under: new.withAddedNetworksMerged, resolved) : [:]
         lastSettingsVersion += 1
         guard losses.isEmpty else {
             let pending = PendingSettings(
@@ -94,47 +96,50 @@ extension ReplicatedState {
             )
         }
         pendingSettings = nil
-        return put(new, resolved, version: lastSettingsVersion, as: change, undoing: revision)
+        return activateSettings(
+            new, resolved, version: lastSettingsVersion, as: change, undoing: revision)
     }
 
     /// Puts the pending settings in force, or drops them.
-    mutating func settleSettings(version: UInt64, isApproved: Bool) -> CommandResult {
+    mutating func resolvePendingSettings(version: UInt64, isApproved: Bool) -> CommandResult {
         guard let pending = pendingSettings, pending.version == version else {
             return (.refused(.nothingPending(version: version)), [])
         }
         pendingSettings = nil
         guard isApproved else { return (.done, []) }
         do {
-            let resolved = try pending.settings.joined.resolvedZones(by: rules)
-            return put(pending.settings, resolved, version: version, as: .approved)
+            let resolved = try pending.settings.withAddedNetworksMerged.resolvedZones(by: rules)
+            return activateSettings(pending.settings, resolved, version: version, as: .approved)
         } catch {
             return (.refused(.settingsUnusable(error)), [])
         }
     }
 
     /// Puts settings in force, and updates the entries, claims, zones and pending writes to match.
-    private mutating func put(
+    private mutating func activateSettings(
         _ new: ClusterSettings, _ resolved: ZoneSettings, version: UInt64,
         as change: SettingsChange,
         undoing revision: Revision? = nil
     ) -> CommandResult {
         let former = settings.providers
-        let pointers = pointersLeft(by: new.joined.providers)
-        awaitAddedZones(under: new)
-        beginLeaving(under: new, resolved)
+        let formerPTRs = translatedPTRKeys(affectedBy: new.withAddedNetworksMerged.providers)
+        requireApprovalOfAddedZones(under: new)
+        markLeavingZones(under: new, resolved)
         let formerNetworks = settings.networks + sdn.networks
-        follow(EditPlan(following: new.joined, undoing: revision, self).steps, by: nil)
-        settleHostDomain(under: new.joined)
-        givenSettings = new
+        applySideEffects(
+            EditPlan(following: new.withAddedNetworksMerged, undoing: revision, self).steps, by: nil
+        )
+        updateHostDomain(under: new.withAddedNetworksMerged)
+        configuredSettings = new
         moveClaims(since: formerNetworks)
         settingsVersion = version
-        enrolIPAMServers()
+        syncIPAMLedgers()
         // The settings decide which guests IPAM servers show, and with which names.
         markPendingForIPAM(guests.keys)
         let changes = rederive(resolved, after: change)
         markViewsPending(since: former)
-        markFormerPointersPending(pointers)
-        for name in settings.providers.keys.sorted() { finishLeaving(at: name) }
+        markFormerPTRsPending(formerPTRs)
+        for name in settings.providers.keys.sorted() { pruneLeavingZones(at: name) }
         return (.settings(version: version, heldNames: 0), changes)
     }
 
@@ -145,12 +150,12 @@ extension ReplicatedState {
         -> [ZoneChange]
     {
         for id in guests.keys.sorted() {
-            derive(id)
+            deriveClaims(id)
         }
-        settleFallBacks()
+        updateFallbackNames()
         indexHostAddresses()
-        settleAddresses()
-        regroupStatics(under: resolved)
+        processChangedAddresses()
+        reassignStaticsToZones(under: resolved)
         let before = zones.zones
         let changes = zones.configure(
             resolved, hosts: hostNames(under: settings),
@@ -166,21 +171,23 @@ extension ReplicatedState {
     /// The domain to propose where none is given: that of guests in the hosts' zone, else another
     /// one of guests, else that zone.
     package var mainDomain: DomainName? {
-        let home = hostDomain(under: settings)
+        let hostsDomain = hostDomain(under: settings)
         let mapped = settings.naming.mappings.map(\.domain)
-        return mapped.first { $0 == home } ?? mapped.first { $0.isAtOrBelow(home ?? .root) }
-            ?? mapped.first ?? home
+        return mapped.first { $0 == hostsDomain } ?? mapped.first {
+            $0.isAtOrBelow(hostsDomain ?? .root)
+        }
+            ?? mapped.first ?? hostsDomain
     }
 
     /// The hosts with their names in our zones: in the domain that their first mapped address
     /// belongs to, else in `hostDomain`.
     func hostNames(under new: ClusterSettings) -> [ZoneSettings.NameServer] {
-        let home = hostDomain(under: new)
+        let hostsDomain = hostDomain(under: new)
         return hosts.compactMap { host in
             let mapped = host.addresses.lazy.compactMap { address in
                 new.naming.mapping(for: ScopedAddress(address))?.domain
             }
-            guard let domain = mapped.first ?? home,
+            guard let domain = mapped.first ?? hostsDomain,
                 let name = HostLabel(host.name)?.name(in: domain)
             else { return nil }
             return ZoneSettings.NameServer(
@@ -200,7 +207,7 @@ extension ReplicatedState {
     }
 
     /// Updates `hostDomain`. Called before new settings take effect, and when the level has risen.
-    mutating func settleHostDomain(under new: ClusterSettings) {
+    mutating func updateHostDomain(under new: ClusterSettings) {
         guard rules.replay.keepsHostDomain else { return }
         hostDomain = hostDomain ?? settings.naming.zones.first
         hostDomain = hostDomain(under: new)
@@ -211,7 +218,7 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     /// The published names that other settings would remove, by zone.
-    private func losses(
+    private func lostNames(
         under new: ClusterSettings, _ resolved: ZoneSettings
     ) -> [DomainName: [DomainName]] {
         guard zones.zones.values.contains(where: { $0.hasNames }) else { return [:] }
@@ -225,14 +232,14 @@ extension ReplicatedState {
         trial.adopt(regrouped.statics)
         if rules.replay.guardsDerivedNames { trial.adopt(zones.provisioned) }
         for (id, var entry) in guests {
-            let claims = entry.derive(
+            let claims = entry.deriveClaims(
                 under: new.naming, rules, nowSeconds: clockSeconds, order: order)
             trial.setClaims(claims, of: id)
         }
         trial.restore(resolved, hosts: hostNames(under: new))
         let kept = trial.zones.values.reduce(into: Set<DomainName>()) { names, zone in
             names.formUnion(zone.names)
-        }.union(firstHostNames).union(rules.replay.guardsDerivedNames ? [] : derivedNames)
+        }.union(defaultZoneHostNames).union(rules.replay.guardsDerivedNames ? [] : derivedNames)
         return zones.zones.filter { $0.key != zones.catalog }.compactMapValues { zone in
             var lost = zone.names.subtracting(kept).subtracting(
                 zones.placeholderNames(in: zone.apex))
@@ -250,7 +257,7 @@ extension ReplicatedState {
 extension ReplicatedState {
     /// The names of the hosts in the zone that exists before anybody configures networks or a
     /// domain. Nobody chose them, so they go without approval.
-    private var firstHostNames: Set<DomainName> {
+    private var defaultZoneHostNames: Set<DomainName> {
         guard rules.replay.letsFirstZoneGo, settings.naming.mappings.isEmpty,
             let privateUse = DomainName("internal")
         else { return [] }
@@ -274,31 +281,32 @@ extension ReplicatedState {
 extension ReplicatedState {
     /// The names that guests and entries with these names would get by the settings that wait for
     /// approval. A name is missing if none of them has it, or if its holder would get no other.
-    package func successors(of names: Set<DomainName>) -> [DomainName: DomainName] {
-        guard let new = pendingSettings?.settings.joined else { return [:] }
-        var successors: [DomainName: DomainName] = [:]
-        for (next, key) in EditPlan(following: new, self).predecessors
+    package func pendingRenames(of names: Set<DomainName>) -> [DomainName: DomainName] {
+        guard let new = pendingSettings?.settings.withAddedNetworksMerged else { return [:] }
+        var renames: [DomainName: DomainName] = [:]
+        for (next, key) in EditPlan(following: new, self).renamedFrom
         where names.contains(key.owner) {
-            successors[key.owner] = next.owner
+            renames[key.owner] = next.owner
         }
         for (id, entry) in guests where entry.nameStamps.keys.contains(where: names.contains) {
             let next = entry.publication(under: new.naming, rules).claims.map(\.name)
             // Another guest may claim the name too, and does not have it.
             for name in entry.nameStamps.keys
             where names.contains(name) && zones.occupants(of: name).contains(id) {
-                successors[name] =
+                renames[name] =
                     next.first { $0.labels.first == name.labels.first } ?? next.first
             }
         }
-        return successors
+        return renames
     }
 
     /// The guest's name and address behind a reverse name, if the settings that await approval
     /// would keep the name but remove that address from it; otherwise `nil`.
-    package func lostAddress(of pointer: DomainName) -> (name: DomainName, address: IPAddress)? {
-        guard let naming = pendingSettings?.settings.joined.naming,
-            let address = zones.address(ofPointer: pointer),
-            let entry = zones.occupants(of: pointer).first.flatMap({ guests[$0] }),
+    package func lostAddress(of reverseName: DomainName) -> (name: DomainName, address: IPAddress)?
+    {
+        guard let naming = pendingSettings?.settings.withAddedNetworksMerged.naming,
+            let address = zones.address(ofPointer: reverseName),
+            let entry = zones.occupants(of: reverseName).first.flatMap({ guests[$0] }),
             let name = entry.publication(under: settings.naming, rules).claims
                 .first(where: { $0.address?.address == address })?.name
         else { return nil }

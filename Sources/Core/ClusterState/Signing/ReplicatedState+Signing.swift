@@ -3,17 +3,19 @@ import Zones
 
 extension ReplicatedState {
     /// Signs a zone from now on, or changes its policy or keys.
-    mutating func apply(_ order: SigningOrder) -> Outcome {
-        if let refusal = objection(to: order.apex, base: order.base) { return .refused(refusal) }
-        if let flaw = order.objection { return .refused(.unusableSigning(flaw)) }
-        zones.sign(order.apex, order.policy, by: order.keys)
-        transferVerdicts.forgetSigners(of: order.apex)
+    mutating func apply(_ request: SigningRequest) -> Outcome {
+        if let refusal = versionRefusal(for: request.apex, base: request.base) {
+            return .refused(refusal)
+        }
+        if let flaw = request.flaw { return .refused(.unusableSigning(flaw)) }
+        zones.sign(request.apex, request.policy, by: request.keys)
+        transferVerdicts.clearInlineSigners(of: request.apex)
         return .done
     }
 
     /// Ends the signing of a zone.
     mutating func unsign(_ apex: DomainName, base: UInt64) -> CommandResult {
-        if let refusal = objection(to: apex, base: base) { return (.refused(refusal), []) }
+        if let refusal = versionRefusal(for: apex, base: base) { return (.refused(refusal), []) }
         guard zones.signed[apex] != nil else {
             return (.refused(.notSigned(apex)), [])
         }
@@ -24,7 +26,7 @@ extension ReplicatedState {
     }
 
     /// A refusal if the zone does not exist, or its signing version is no longer `base`.
-    private func objection(to apex: DomainName, base: UInt64) -> Refusal? {
+    private func versionRefusal(for apex: DomainName, base: UInt64) -> Refusal? {
         guard zones.zones[apex] != nil || zones.signed[apex] != nil else {
             return .noSuchZone(apex)
         }

@@ -15,7 +15,7 @@ extension ReplicatedState {
         var records: [SnapshotRecord] = [.header(header)]
         records += members.sorted { $0.key < $1.key }.map { .member($1.message) }
         records += pendingJoins.sorted { $0.key < $1.key }.map { .pendingJoin($1.message) }
-        records += ledgers.sorted { $0.key < $1.key }.map { node, ledger in
+        records += proposalLedgers.sorted { $0.key < $1.key }.map { node, ledger in
             .proposals(ledger.message(for: node))
         }
         return records + secrets.map { .secret($0.message) }
@@ -25,17 +25,17 @@ extension ReplicatedState {
         var message = MessageSnapshotHeader()
         message.index = index
         message.clockSeconds = clockSeconds
-        message.advancedSeconds = advancedSeconds
+        message.advancedSeconds = leaderClockSeconds
         message.level = level
         message.leaderTerm = leaderTerm
         if let cluster { message.cluster = cluster.message }
-        message.settings = givenSettings.message
+        message.settings = configuredSettings.message
         message.settingsVersion = settingsVersion
         message.lastSettingsVersion = lastSettingsVersion
         if let pendingSettings { message.pendingSettings = pendingSettings.message }
         message.hosts = hosts.map(\.message)
         message.sdn = sdnPublishing.message
-        if let whole = sdn.whole { message.sdnNetworks = whole.message }
+        if let whole = sdn.asFullChange { message.sdnNetworks = whole.message }
         message.isPublishingPaused = isPublishingPaused
         message.voters = voters
         message.learners = learners
@@ -45,7 +45,7 @@ extension ReplicatedState {
         if let formerCluster { message.marks = formerCluster.message }
         message.mutes = mutes.sorted.map(\.message)
         message.resolvers = resolvers.all.map(\.message)
-        message.isResolverStepDismissed = resolvers.isStepDismissed
+        message.isResolverStepDismissed = resolvers.isReminderDismissed
         message.orphanedAliases = orphanedAliases.map(\.message)
         message.transferVerdicts = transferVerdicts.messages
         message.zoneLineages = transferVerdicts.lineageMessages
@@ -53,7 +53,7 @@ extension ReplicatedState {
         message.awaitedProviders = awaitedProviders.sorted()
         message.adoptionIndex = adoptionIndex ?? 0
         message.orderOffset = orderOffset
-        message.beforeLeapSeconds = beforeLeapSeconds
+        message.beforeLeapSeconds = beforeClockJumpSeconds
         if let hostDomain { message.hostDomain = hostDomain.description }
         return message
     }
@@ -80,7 +80,7 @@ extension ReplicatedState {
 
     /// Imports under way, each in batches of record sets.
     var stageRecords: [SnapshotRecord] {
-        staticIndex.stages.sorted { $0.key < $1.key }.flatMap { number, stage in
+        staticIndex.stagedImports.sorted { $0.key < $1.key }.flatMap { number, stage in
             stage.sets.batches(evenIfEmpty: true).map { sets in
                 var message = MessageRecordStage()
                 message.stage = number
@@ -100,7 +100,7 @@ extension ReplicatedState {
     /// The changes of zones that can be undone, each in batches of record sets.
     var zoneChangeRecords: [SnapshotRecord] {
         staticIndex.zoneChanges.sorted { $0.key < $1.key }.flatMap { apex, change in
-            change.formers.batches(evenIfEmpty: true).map {
+            change.formerSets.batches(evenIfEmpty: true).map {
                 SnapshotRecord.zoneChange(change.message(of: $0, for: apex))
             }
         }
@@ -113,12 +113,12 @@ extension ReplicatedState {
         }
         index = header.index
         clockSeconds = header.clockSeconds
-        advancedSeconds = header.advancedSeconds
+        leaderClockSeconds = header.advancedSeconds
         level = header.level
         leaderTerm = header.leaderTerm
         cluster = header.hasCluster ? ClusterID(header.cluster) : nil
         sdn.apply(try SDNChange(header.sdnNetworks))
-        givenSettings = try ClusterSettings(header.settings)
+        configuredSettings = try ClusterSettings(header.settings)
         settingsVersion = header.settingsVersion
         lastSettingsVersion = header.lastSettingsVersion
         pendingSettings =
@@ -136,7 +136,7 @@ extension ReplicatedState {
         formerCluster = header.hasMarks ? ClusterID(header.marks) : nil
         for key in header.mutes { mutes[ProblemKey(key)] = true }
         for resolver in header.resolvers { resolvers.all.append(try WatchedResolver(resolver)) }
-        resolvers.isStepDismissed = header.isResolverStepDismissed
+        resolvers.isReminderDismissed = header.isResolverStepDismissed
         for orphans in header.orphanedAliases {
             orphanedAliases.append(try OrphanedAliases(orphans))
         }
@@ -145,7 +145,7 @@ extension ReplicatedState {
         awaitedProviders = Set(header.awaitedProviders)
         adoptionIndex = header.adoptionIndex == 0 ? nil : header.adoptionIndex
         orderOffset = header.orderOffset
-        beforeLeapSeconds = header.beforeLeapSeconds
+        beforeClockJumpSeconds = header.beforeLeapSeconds
         if header.hasHostDomain {
             hostDomain = try FieldReading.name(header.hostDomain, "snapshot.host_domain")
         }

@@ -26,7 +26,7 @@ enum SnapshotFrame {
     }
 
     /// Decodes a little-endian integer.
-    static func number(_ octets: ArraySlice<UInt8>) -> UInt32 {
+    static func littleEndianValue(of octets: ArraySlice<UInt8>) -> UInt32 {
         octets.reversed().reduce(0) { $0 << 8 | UInt32($1) }
     }
 }

@@ -13,9 +13,9 @@ package struct SnapshotReader {
     /// The octets of a record that is not complete yet.
     private var buffer: [UInt8] = []
     /// The number of records read so far.
-    private var count: UInt64 = 0
-    /// The place of the last record's kind in the order that `order` checks.
-    private var kind = 0
+    private var recordCount: UInt64 = 0
+    /// The place of the last record's kind in the order that `checkOrder` checks.
+    private var lastRank = 0
     /// The provider that the next pending record sets belong to.
     private var provider: String?
     private var hasEnded = false
@@ -41,7 +41,7 @@ package struct SnapshotReader {
     static func level(in chunk: [UInt8]) -> UInt32? {
         var reader = SnapshotReader { _ in ReplayRules() }
         try? reader.append(chunk)
-        return reader.count > 0 ? reader.state.level : nil
+        return reader.recordCount > 0 ? reader.state.level : nil
     }
 
     /// Parses the next chunk. The reader is unusable after an error.
@@ -49,35 +49,35 @@ package struct SnapshotReader {
         buffer += chunk
         var start = 0
         while let end = try recordEnd(from: start) {
-            guard !hasEnded else { throw damage("goes on after its end") }
+            guard !hasEnded else { throw damagedError("goes on after its end") }
             try load(record: Array(buffer[start + SnapshotFrame.headerOctets..<end]))
             start = end
-            count += 1
+            recordCount += 1
         }
         buffer.removeFirst(start)
     }
 
     /// The state, after the last chunk. Throws if the snapshot is not complete.
     package consuming func finish() throws(ClusterStateError) -> ReplicatedState {
-        guard hasEnded else { throw damage("is cut off after record \(count)") }
-        guard buffer.isEmpty else { throw damage("goes on after its end") }
+        guard hasEnded else { throw damagedError("is cut off after record \(recordCount)") }
+        guard buffer.isEmpty else { throw damagedError("goes on after its end") }
         guard Set(state.providers.keys) == Set(state.settings.providers.keys),
-            Set(state.guestLedgers.keys) == Set(state.settings.ipamServers.keys)
-        else { throw .meaningless(field: "snapshot.providers") }
-        let resolved = try FieldReading.valid(
+            Set(state.ipamLedgers.keys) == Set(state.settings.ipamServers.keys)
+        else { throw .invalidValue(field: "snapshot.providers") }
+        let resolved = try FieldReading.require(
             try? state.settings.resolvedZones(by: state.rules), "snapshot.settings")
         state.restore(statics, zones: staticZones)
         state.zones.adopt(signed)
         state.updateACMEKeys()
         state.zones.adopt(provisioned)
-        state.restoreAddressTable()
+        state.rebuildAddressIndexes()
         state.zones.restore(
             resolved, hosts: state.hostNames(under: state.settings), brakes: brakes,
             journals: journals)
         return state
     }
 
-    private func damage(_ what: String) -> ClusterStateError {
+    private func damagedError(_ what: String) -> ClusterStateError {
         .damaged(what: "the snapshot, which \(what),")
     }
 
@@ -85,16 +85,16 @@ package struct SnapshotReader {
     private func recordEnd(from start: Int) throws(ClusterStateError) -> Int? {
         let content = start + SnapshotFrame.headerOctets
         guard buffer.count >= content else { return nil }
-        let length = Int(SnapshotFrame.number(buffer[start..<start + 4]))
+        let length = Int(SnapshotFrame.littleEndianValue(of: buffer[start..<start + 4]))
         guard length <= SnapshotFrame.recordLimitOctets else {
-            throw damage("has a record of \(length) octets")
+            throw damagedError("has a record of \(length) octets")
         }
         guard buffer.count >= content + length else { return nil }
         let sum = SnapshotFrame.checksum(
             of: buffer[content..<content + length], length: buffer[start..<start + 4],
-            number: count)
-        guard sum == SnapshotFrame.number(buffer[start + 4..<content]) else {
-            throw damage("has another checksum in record \(count)")
+            number: recordCount)
+        guard sum == SnapshotFrame.littleEndianValue(of: buffer[start + 4..<content]) else {
+            throw damagedError("has another checksum in record \(recordCount)")
         }
         return content + length
     }
@@ -106,7 +106,7 @@ extension SnapshotReader {
     private mutating func load(record bytes: [UInt8]) throws(ClusterStateError) {
         let message: MessageSnapshotRecord = try Wire.decode(bytes, "the snapshot")
         guard let record = message.record else { throw .unknownField(what: "the snapshot") }
-        try order(record)
+        try checkOrder(record)
         switch record {
         case .header(let header): try load(header)
         case .member(let message):
@@ -116,8 +116,8 @@ extension SnapshotReader {
             let join = PendingJoin(message)
             state.pendingJoins[join.request.node] = join
         case .proposals(let message):
-            state.ledgers[NodeID(message.node)] = try ProposalLedger(message)
-        case .secret(let message): try state.restore(try KeptSecret(message))
+            state.proposalLedgers[NodeID(message.node)] = try ProposalLedger(message)
+        case .secret(let message): try state.restore(try StoredSecret(message))
         case .serial(let zone):
             let apex = try FieldReading.name(zone.apex, "zone_serial.apex")
             serials[apex] = SerialNumber(zone.serial)
@@ -165,8 +165,8 @@ extension SnapshotReader {
         case .revision(let message): try state.restore(message)
         case .backupPart(let message): state.restore(message)
         case .end(let end):
-            guard end.records == count + 1 else {
-                throw damage("has \(count + 1) records instead of \(end.records)")
+            guard end.records == recordCount + 1 else {
+                throw damagedError("has \(recordCount + 1) records instead of \(end.records)")
             }
             // Without guests, the serials have not been taken over yet.
             if state.guests.isEmpty { state.zones = ZoneSet(serials: serials) }
@@ -177,20 +177,20 @@ extension SnapshotReader {
     private mutating func load(_ header: MessageSnapshotHeader) throws(ClusterStateError) {
         try state.load(header)
         guard header.level < state.knownLevels.lowerBound else { return }
-        state.replay = try FieldReading.valid(replayRules?(header.level), "snapshot.level")
+        state.replay = try FieldReading.require(replayRules?(header.level), "snapshot.level")
     }
 
     private mutating func load(_ message: MessageRecordStage) throws(ClusterStateError) {
         var stage =
-            state.staticIndex.stages[message.stage]
-            ?? RecordStage(sinceSeconds: message.sinceSeconds)
+            state.staticIndex.stagedImports[message.stage]
+            ?? StagedImport(sinceSeconds: message.sinceSeconds)
         stage.sets += try RecordSet.sets(message.sets, "record_stage.sets")
         stage.octets = Int(clamping: message.octets)
-        state.staticIndex.stages[message.stage] = stage
+        state.staticIndex.stagedImports[message.stage] = stage
     }
 
     private mutating func load(_ message: MessageOwedSets) throws(ClusterStateError) {
-        guard let provider else { throw .meaningless(field: "snapshot.owed") }
+        guard let provider else { throw .invalidValue(field: "snapshot.owed") }
         for pending in message.sets {
             let key = try FieldReading.key(pending.key, "owed_sets.key")
             state.providers[provider]?.markPending(
@@ -210,24 +210,24 @@ extension SnapshotReader {
     }
 
     private mutating func load(_ message: MessageSignedSets) throws(ClusterStateError) {
-        guard let signedApex else { throw .meaningless(field: "snapshot.signed_sets") }
+        guard let signedApex else { throw .invalidValue(field: "snapshot.signed_sets") }
         for set in try RecordSet.signedSets(message.sets, "signed_sets.sets") {
             guard signed[signedApex]?.restore(set, in: signedApex) ?? false else {
-                throw .meaningless(field: "signed_sets.sets")
+                throw .invalidValue(field: "signed_sets.sets")
             }
         }
     }
 
     private mutating func load(_ message: MessageGuestEntry) throws(ClusterStateError) {
-        guard let cluster = state.cluster else { throw .meaningless(field: "snapshot.guests") }
+        guard let cluster = state.cluster else { throw .invalidValue(field: "snapshot.guests") }
         if state.guests.isEmpty { state.zones = ZoneSet(serials: serials) }
         try state.restore(try GuestEntry(message, cluster: cluster))
     }
 
     /// Checks the order of records: the header comes first and once, the other kinds in the order
     /// of the numbers here. What is pending comes with its provider.
-    private mutating func order(_ record: SnapshotRecord) throws(ClusterStateError) {
-        let next =
+    private mutating func checkOrder(_ record: SnapshotRecord) throws(ClusterStateError) {
+        let rank =
             switch record {
             case .header: 1
             case .member: 2
@@ -254,10 +254,10 @@ extension SnapshotReader {
             case .backupPart: 23
             case .end: 24
             }
-        guard next >= kind, (next == 1) == (kind == 0) else {
-            throw damage("has record \(count) out of order")
+        guard rank >= lastRank, (rank == 1) == (lastRank == 0) else {
+            throw damagedError("has record \(recordCount) out of order")
         }
-        kind = next
+        lastRank = rank
     }
 }
 
@@ -274,16 +274,16 @@ extension ReplicatedState {
 
     fileprivate mutating func restore(_ entry: GuestEntry) throws(ClusterStateError) {
         let id = entry.guest.id
-        guard guests[id] == nil, idsByNumber[id.vmid] == nil else {
-            throw .meaningless(field: "snapshot.guests")
+        guard guests[id] == nil, idsByVMID[id.vmid] == nil else {
+            throw .invalidValue(field: "snapshot.guests")
         }
-        idsByNumber[id.vmid] = id
-        derive(entry, atSeconds: entry.derivedAtSeconds, isRestored: true)
+        idsByVMID[id.vmid] = id
+        deriveClaims(entry, atSeconds: entry.derivedAtSeconds, isRestored: true)
     }
 
     fileprivate mutating func restore(_ claim: Claim) throws(ClusterStateError) {
         guard claimTable.claims[claim.slot] == nil, self.claim(on: claim.scopedAddress) == nil
-        else { throw .meaningless(field: "snapshot.claims") }
+        else { throw .invalidValue(field: "snapshot.claims") }
         claimTable.put(claim)
     }
 }

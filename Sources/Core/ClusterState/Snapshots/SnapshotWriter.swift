@@ -18,7 +18,7 @@ package struct SnapshotWriter: Sendable {
     private static let journalBatch = 100
 
     /// The records of one section, which are made one at a time.
-    private struct Part {
+    private struct RecordSource {
         /// The record at a place; `nil` after the last one.
         let record: @Sendable (Int) -> SnapshotRecord?
 
@@ -31,7 +31,7 @@ package struct SnapshotWriter: Sendable {
     /// The sections of a snapshot.
     private enum Section {
         /// Records that are made all at once.
-        case whole(@Sendable (ReplicatedState) -> [SnapshotRecord])
+        case eager(@Sendable (ReplicatedState) -> [SnapshotRecord])
         case guests, claims, endedClaims, statics, end
         case journal(DomainName, ZoneJournal)
         case pending(ProviderLedger)
@@ -40,9 +40,9 @@ package struct SnapshotWriter: Sendable {
 
     private let state: ReplicatedState
     private var sections: [Section]
-    private var part: Part?
-    /// The index of the next record in `part`.
-    private var place = 0
+    private var source: RecordSource?
+    /// The index of the next record in `source`.
+    private var position = 0
     /// The number of records encoded so far.
     private var written: UInt64 = 0
     private var buffer: [UInt8] = []
@@ -51,27 +51,27 @@ package struct SnapshotWriter: Sendable {
     package init(_ state: ReplicatedState) {
         self.state = state
         sections = [
-            .whole { $0.headRecords + $0.serialRecords }, .guests, .claims, .endedClaims,
-            .whole { $0.brakeRecords },
+            .eager { $0.headRecords + $0.serialRecords }, .guests, .claims, .endedClaims,
+            .eager { $0.brakeRecords },
         ]
         sections += state.zones.journals.sorted { $0.key < $1.key }.map { .journal($0, $1) }
         for (name, ledger) in state.providers.sorted(by: { $0.key < $1.key }) {
-            sections += [.whole { _ in [.provider(ledger.message(for: name))] }, .pending(ledger)]
+            sections += [.eager { _ in [.provider(ledger.message(for: name))] }, .pending(ledger)]
         }
         sections += [
-            .whole { $0.formerProviderRecords + $0.staticZoneRecords }, .statics,
-            .whole { $0.stageRecords },
+            .eager { $0.formerProviderRecords + $0.staticZoneRecords }, .statics,
+            .eager { $0.stageRecords },
         ]
         for (apex, zone) in state.zones.signed.sorted(by: { $0.key < $1.key }) {
-            sections += [.whole { _ in [.signedZone(zone.message(for: apex))] }, .signedSets(zone)]
+            sections += [.eager { _ in [.signedZone(zone.message(for: apex))] }, .signedSets(zone)]
         }
         sections += [
-            .whole { $0.zoneChangeRecords }, .whole { $0.guestLedgerRecords },
-            .whole { $0.linkRecords }, .whole { $0.devices.records + $0.behindGuests.records },
-            .whole { $0.markRecords },
-            .whole { $0.provisionedRecords + $0.keyRecords }, .whole { $0.reservationRecords },
-            .whole { $0.allocationRecords }, .whole { $0.editRecords },
-            .whole { $0.backupPartRecords }, .end,
+            .eager { $0.zoneChangeRecords }, .eager { $0.guestLedgerRecords },
+            .eager { $0.linkRecords }, .eager { $0.devices.records + $0.behindGuests.records },
+            .eager { $0.markRecords },
+            .eager { $0.provisionedRecords + $0.keyRecords }, .eager { $0.reservationRecords },
+            .eager { $0.allocationRecords }, .eager { $0.editRecords },
+            .eager { $0.backupPartRecords }, .end,
         ]
         sections.reverse()
     }
@@ -90,63 +90,66 @@ package struct SnapshotWriter: Sendable {
 
     private mutating func nextRecord() -> SnapshotRecord? {
         while true {
-            if let record = part?.record(place) {
-                place += 1
+            if let record = source?.record(position) {
+                position += 1
                 return record
             }
             guard let section = sections.popLast() else { return nil }
-            part = content(of: section)
-            place = 0
+            source = source(for: section)
+            position = 0
         }
     }
 
-    private func content(of section: Section) -> Part {
+    private func source(for section: Section) -> RecordSource {
         switch section {
-        case .whole(let records): return Part(records(state)) { $0 }
+        case .eager(let records): return RecordSource(records(state)) { $0 }
         case .guests:
             let guests = state.guests
-            return Part(guests.keys.sorted()) { guests[$0].map { .guest($0.message) } }
+            return RecordSource(guests.keys.sorted()) { guests[$0].map { .guest($0.message) } }
         case .claims:
             let claims = state.claimTable.claims
-            return Part(claims.keys.sorted()) { claims[$0].map { .claim($0.message) } }
+            return RecordSource(claims.keys.sorted()) { claims[$0].map { .claim($0.message) } }
         case .endedClaims:
             let claims = state.endedClaims.claims
-            return Part(claims.keys.sorted()) { claims[$0].map { .endedClaim($0.message) } }
+            return RecordSource(claims.keys.sorted()) { claims[$0].map { .endedClaim($0.message) } }
         case .journal(let apex, let journal):
-            return Part(journal.steps.batches(of: Self.journalBatch, evenIfEmpty: true)) { steps in
+            return RecordSource(journal.steps.batches(of: Self.journalBatch, evenIfEmpty: true)) {
+                steps in
                 let start = steps.startIndex == 0 ? journal.start : nil
                 return .journal(ZoneJournal.message(of: steps, from: start, apex: apex))
             }
         case .pending(let ledger):
-            return Part(Self.ordered(ledger.pending.keys).batches()) { keys in
+            return RecordSource(Self.sortedByWire(ledger.pending.keys).batches()) { keys in
                 .owed(.with { $0.sets = keys.map(ledger.message) })
             }
-        case .statics: return staticsPart
+        case .statics: return staticsSource
         case .signedSets(let zone):
-            return Part(Self.ordered(zone.sets.keys).batches(of: Self.signedBatch)) { keys in
+            return RecordSource(Self.sortedByWire(zone.sets.keys).batches(of: Self.signedBatch)) {
+                keys in
                 .signedSets(.with { $0.sets = keys.compactMap { zone.sets[$0]?.signedMessage } })
             }
-        case .end: return Part([written + 1]) { count in .end(.with { $0.records = count }) }
+        case .end:
+            return RecordSource([written + 1]) { count in .end(.with { $0.records = count }) }
         }
     }
 
-    private var staticsPart: Part {
+    private var staticsSource: RecordSource {
         let statics = state.zones.statics
         let notes = state.staticIndex.notes
-        var places = Self.ordered(statics.sets.keys).map { StaticKey($0) }
+        var staticKeys = Self.sortedByWire(statics.sets.keys).map { StaticKey($0) }
         for (outer, sets) in statics.cuts.sorted(by: { $0.key < $1.key }) {
-            places += Self.ordered(sets.keys).map { StaticKey($0, outer: outer) }
+            staticKeys += Self.sortedByWire(sets.keys).map { StaticKey($0, outer: outer) }
         }
-        return Part(places.batches()) { batch in
-            let entries = batch.compactMap { place in
-                statics[place].flatMap { notes[place]?.message(for: $0, at: place) }
+        return RecordSource(staticKeys.batches()) { batch in
+            let entries = batch.compactMap { key in
+                statics[key].flatMap { notes[key]?.message(for: $0, at: key) }
             }
             return .statics(.with { $0.entries = entries })
         }
     }
 
     /// Sorts keys by their wire form: deterministic, and cheaper than canonical DNS order.
-    private static func ordered(_ keys: some Collection<RecordSetKey>) -> [RecordSetKey] {
+    private static func sortedByWire(_ keys: some Collection<RecordSetKey>) -> [RecordSetKey] {
         keys.sorted { left, right in
             left.owner == right.owner
                 ? left.type < right.type

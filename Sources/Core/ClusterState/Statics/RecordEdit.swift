@@ -43,7 +43,7 @@ package struct RecordEdit: Hashable, Sendable {
     /// The changes are from a zone file, and can be undone together.
     package let isImport: Bool
     /// Records written with update keys that are removed too, one item per key.
-    package var keyed: [KeyedRemoval] = []
+    package var keyed: [DynamicRecordRemoval] = []
 
     /// Creates an edit. `isImport` requires a `zone`.
     package init(
@@ -91,7 +91,7 @@ package struct ZoneImport: Hashable, Sendable {
 }
 
 /// Undoes what the last import, addition or removal of a zone changed.
-package struct ZoneReversal: Hashable, Sendable {
+package struct ZoneUndo: Hashable, Sendable {
     package let apex: DomainName
     /// The version of the change that was shown; `nil` if that does not matter.
     package let version: UInt64?

@@ -12,7 +12,7 @@ extension ReplicatedState {
     package func staticNote(of key: RecordSetKey) -> StaticNote? { staticNote(of: StaticKey(key)) }
 
     /// Who added a static set in a given zone, when and why; `nil` if there is no such set.
-    package func staticNote(of place: StaticKey) -> StaticNote? { staticIndex.notes[place] }
+    package func staticNote(of staticKey: StaticKey) -> StaticNote? { staticIndex.notes[staticKey] }
 
     /// The static sets in one zone, in no particular order.
     package func staticSets(in apex: DomainName) -> [RecordSet] {
@@ -23,15 +23,15 @@ extension ReplicatedState {
     /// The static sets at and below the name of a zone that is still to come, which the zone would
     /// have from the start. In no particular order.
     package func staticSets(movingTo apex: DomainName) -> [RecordSet] {
-        let isAround = { (name: DomainName) in
+        let isInParentZone = { (name: DomainName) in
             !rules.replay.separatesZones || zones.apex(of: name) == zones.apex(of: apex)
         }
         return zones.statics.sets.values.filter { set in
             let key = set.key
             // DS records stay with the delegation, in the zone around.
-            let isSigner =
+            let isDelegationSigner =
                 rules.replay.separatesZones && key == RecordSetKey(owner: apex, type: .ds)
-            return key.owner.isAtOrBelow(apex) && !isSigner && isAround(key.owner)
+            return key.owner.isAtOrBelow(apex) && !isDelegationSigner && isInParentZone(key.owner)
         }
     }
 
@@ -39,11 +39,11 @@ extension ReplicatedState {
     ///
     /// - Parameter zone: the zone that all sets are given in; `nil` for the zone that each name
     ///   belongs to.
-    package func displaced(
+    package func displacedGuests(
         by changes: ZoneAudit.Changes, in zone: DomainName? = nil
     ) -> [GuestID] {
         var guests: Set<GuestID> = []
-        var divisions: Set<DomainName> = []
+        var cuts: Set<DomainName> = []
         for (key, set) in changes
         where set != nil && zones.place(of: key, in: zone).outer == nil {
             guests.formUnion(zones.occupants(of: key.owner, losingTo: key.type))
@@ -52,14 +52,14 @@ extension ReplicatedState {
             if key.type == .dname || key.type == .ns && !isApex,
                 zones.statics.sets[key] == nil
             {
-                divisions.insert(key.owner)
+                cuts.insert(key.owner)
             }
         }
-        return guests.union(zones.occupants(below: divisions)).sorted()
+        return guests.union(zones.occupants(below: cuts)).sorted()
     }
 
     /// The guests that would lose a name to a new static zone, sorted.
-    package func displaced(byZone apex: DomainName) -> [GuestID] {
+    package func displacedGuests(byZone apex: DomainName) -> [GuestID] {
         zones.zones[apex] == nil ? zones.occupants(ofZone: apex).sorted() : []
     }
 
@@ -92,8 +92,10 @@ extension ReplicatedState {
             return .refused(.unknownZone(zone))
         }
         for change in edit.changes {
-            let place = zones.place(of: change.key, in: edit.zone)
-            if let refusal = objection(to: change, at: place) { return .refused(refusal) }
+            let staticKey = zones.place(of: change.key, in: edit.zone)
+            if let refusal = preconditionRefusal(of: change, at: staticKey) {
+                return .refused(refusal)
+            }
         }
         let changes = Dictionary(
             edit.changes.map { ($0.key, $0.set) }, uniquingKeysWith: { $1 })
@@ -101,31 +103,34 @@ extension ReplicatedState {
             return .refused(.unusableRecord(.duplicateSet))
         }
         let scope = ZoneAudit.Scope(zone: edit.zone)
-        if let refusal = objection(to: changes, scope, takesNames: edit.takesNames) {
+        if let refusal = refusal(of: changes, scope, takesNames: edit.takesNames) {
             return .refused(refusal)
         }
-        var lost: [KeyedStep] = []
+        var lost: [DynamicRecordStep] = []
         for removal in edit.keyed {
             let steps = removal.steps(in: self)
             if steps.isEmpty { return .refused(.changedSince(.updateKey(removal.keyName))) }
             lost += steps
         }
-        follow(lost.map(EditStep.keyed), by: node)
-        let followed = EditPlan(following: changes, in: edit.zone, isImport: edit.isImport, self)
+        applySideEffects(lost.map(EditStep.keyed), by: node)
+        let sideEffects = EditPlan(following: changes, in: edit.zone, isImport: edit.isImport, self)
             .steps
         if edit.isImport, let apex = edit.zone {
-            remember(changes, in: apex, leaving: zones.statics.zones[apex], followed: followed)
+            recordZoneChange(
+                changes, in: apex, leaving: zones.statics.zones[apex], followed: sideEffects)
         }
-        follow(followed, by: node)
+        applySideEffects(sideEffects, by: node)
         for change in edit.changes {
-            let place = zones.place(of: change.key, in: edit.zone)
-            put(change.set, at: place, comment: change.comment, by: node)
+            let staticKey = zones.place(of: change.key, in: edit.zone)
+            setStatic(change.set, at: staticKey, comment: change.comment, by: node)
         }
         return .done
     }
 
-    private func objection(to change: RecordEdit.Change, at place: StaticKey) -> Refusal? {
-        let version = staticIndex.notes[place]?.version
+    private func preconditionRefusal(of change: RecordEdit.Change, at staticKey: StaticKey)
+        -> Refusal?
+    {
+        let version = staticIndex.notes[staticKey]?.version
         switch change.expectation {
         case .absent where version != nil: return .recordsExist(.recordSet(change.key))
         case .version(let expected) where version != expected:
@@ -139,8 +144,8 @@ extension ReplicatedState {
     }
 
     /// Why changes cannot be made; `nil` if they can.
-    func objection(
-        to changes: ZoneAudit.Changes, _ scope: ZoneAudit.Scope, takesNames: Bool
+    func refusal(
+        of changes: ZoneAudit.Changes, _ scope: ZoneAudit.Scope, takesNames: Bool
     ) -> Refusal? {
         let audit = ZoneAudit(changes, in: zones, scope: scope)
         if let error = audit.errors().first {
@@ -154,45 +159,50 @@ extension ReplicatedState {
             return .recordsFull(limit: StaticIndex.setLimit)
         }
         guard !takesNames else { return nil }
-        var guests = displaced(by: changes, in: scope.zone)
-        if let newApex = scope.newApex { guests += displaced(byZone: newApex) }
+        var guests = displacedGuests(by: changes, in: scope.zone)
+        if let newApex = scope.newApex { guests += displacedGuests(byZone: newApex) }
         return guests.isEmpty ? nil : .nameOfGuest(.guests(vmids: Set(guests).sorted().map(\.vmid)))
     }
 
     /// Puts a set in its place, or removes the one that is there.
-    mutating func put(
-        _ set: RecordSet?, at place: StaticKey, comment: String = "", by node: NodeID?
+    mutating func setStatic(
+        _ set: RecordSet?, at staticKey: StaticKey, comment: String = "", by node: NodeID?
     ) {
-        let former = zones.statics[place]
-        guard former != set || (staticIndex.notes[place]?.comment ?? "") != comment else { return }
+        let former = zones.statics[staticKey]
+        guard former != set || (staticIndex.notes[staticKey]?.comment ?? "") != comment else {
+            return
+        }
         let note = StaticNote(
             comment: comment, node: node, seconds: clockSeconds, version: index)
-        staticIndex.put(note, set, at: place, over: former)
+        staticIndex.put(note, set, at: staticKey, over: former)
         staticIndex.version = index
-        zones.setStatic(set, at: place)
-        if CededName.recordTypes.contains(place.key.type) { markEdited(at: place.key.owner) }
+        zones.setStatic(set, at: staticKey)
+        if ReassignedName.recordTypes.contains(staticKey.key.type) {
+            markEdited(at: staticKey.key.owner)
+        }
     }
 
     /// Stores a part of an import.
     mutating func stage(_ sets: [RecordSet], as number: UInt64) -> Outcome {
-        while staticIndex.stages[number] == nil, staticIndex.stages.count >= RecordStage.countLimit
+        while staticIndex.stagedImports[number] == nil,
+            staticIndex.stagedImports.count >= StagedImport.countLimit
         {
-            let oldest = staticIndex.stages.min {
+            let oldest = staticIndex.stagedImports.min {
                 ($0.value.sinceSeconds, $0.key) < ($1.value.sinceSeconds, $1.key)
             }
-            if let oldest { staticIndex.stages[oldest.key] = nil }
+            if let oldest { staticIndex.stagedImports[oldest.key] = nil }
         }
         var stage =
-            staticIndex.stages.removeValue(forKey: number)
-            ?? RecordStage(sinceSeconds: clockSeconds)
+            staticIndex.stagedImports.removeValue(forKey: number)
+            ?? StagedImport(sinceSeconds: clockSeconds)
         stage.octets += sets.reduce(0) { sum, set in
             sum + set.key.owner.wire.count + set.data.reduce(0) { $0 + $1.count + 8 }
         }
-        guard stage.octets <= RecordStage.octetsLimit,
+        guard stage.octets <= StagedImport.octetsLimit,
             stage.sets.count + sets.count <= StaticIndex.setLimit
         else { return .refused(.recordsFull(limit: StaticIndex.setLimit)) }
         stage.sets += sets
-        staticIndex.stages[number] = stage
+        staticIndex.stagedImports[number] = stage
         return .done
     }
 
@@ -200,7 +210,7 @@ extension ReplicatedState {
     mutating func apply(_ zoneImport: ZoneImport, by node: NodeID?) -> CommandResult {
         var sets = zoneImport.sets
         if let number = zoneImport.stage {
-            guard let stage = staticIndex.stages.removeValue(forKey: number) else {
+            guard let stage = staticIndex.stagedImports.removeValue(forKey: number) else {
                 return (.refused(.importLost), [])
             }
             sets = stage.sets + sets
@@ -240,7 +250,7 @@ extension ReplicatedState {
         let changes = difference(of: handover?.rest ?? sets, in: apex)
         let scope = ZoneAudit.Scope(
             zone: rules.replay.separatesZones ? apex : nil, newApex: isNew ? apex : nil)
-        if let refusal = objection(to: changes, scope, takesNames: zoneImport.takesNames) {
+        if let refusal = refusal(of: changes, scope, takesNames: zoneImport.takesNames) {
             return (.refused(refusal), [])
         }
         return (.done, writeImport(zoneImport, changes, leases: handover?.steps ?? [], by: node))
@@ -254,20 +264,20 @@ extension ReplicatedState {
         var zone = zoneImport.zone ?? former
         // A zone file does not say when the zone ends.
         if zone?.endsAtSeconds == nil { zone?.endsAtSeconds = former?.endsAtSeconds }
-        let followed = EditPlan(following: changes, in: apex, self).steps
-        remember(changes, in: apex, leaving: zone, followed: followed, leases: leases)
-        follow(followed + leases, by: node)
+        let sideEffects = EditPlan(following: changes, in: apex, self).steps
+        recordZoneChange(changes, in: apex, leaving: zone, followed: sideEffects, leases: leases)
+        applySideEffects(sideEffects + leases, by: node)
         if zone != former {
             staticIndex.version = index
             zones.setStaticZone(zone, at: apex, serial: zoneImport.serial)
-            regroupStatics()
+            reassignStaticsToZones()
         }
         for (key, set) in changes {
-            let place = zones.place(of: key, in: apex)
-            let comment = set == nil ? "" : staticIndex.notes[place]?.comment ?? ""
-            put(set, at: place, comment: comment, by: node)
+            let staticKey = zones.place(of: key, in: apex)
+            let comment = set == nil ? "" : staticIndex.notes[staticKey]?.comment ?? ""
+            setStatic(set, at: staticKey, comment: comment, by: node)
         }
-        return zone == former ? commitZones() : reshape()
+        return zone == former ? commitZones() : rebuildZones()
     }
 
     /// Removes the static sets of a zone, and the zone itself if it is static.
@@ -276,29 +286,31 @@ extension ReplicatedState {
             return (.refused(.recordsChanged(version: staticIndex.version)), [])
         }
         let sets = staticSets(in: removal.apex)
-        let isOurs = zones.statics.zones[removal.apex] != nil
-        guard isOurs || !sets.isEmpty else {
+        let isStatic = zones.statics.zones[removal.apex] != nil
+        guard isStatic || !sets.isEmpty else {
             return (.refused(.unknownZone(removal.apex)), [])
         }
         guard removal.withRecords || sets.isEmpty else {
             return (.refused(.recordsExist(.recordSets(count: sets.count, zone: removal.apex))), [])
         }
-        let gone = sets.reduce(into: ZoneAudit.Changes()) { $0[$1.key] = .some(nil) }
-        let followed = EditPlan(following: gone, in: removal.apex, self).steps
-        remember(gone, in: removal.apex, leaving: nil, followed: followed)
-        follow(followed, by: node)
-        for key in gone.keys { put(nil, at: zones.place(of: key, in: removal.apex), by: node) }
-        guard isOurs else { return (.done, commitZones()) }
+        let removals = sets.reduce(into: ZoneAudit.Changes()) { $0[$1.key] = .some(nil) }
+        let sideEffects = EditPlan(following: removals, in: removal.apex, self).steps
+        recordZoneChange(removals, in: removal.apex, leaving: nil, followed: sideEffects)
+        applySideEffects(sideEffects, by: node)
+        for key in removals.keys {
+            setStatic(nil, at: zones.place(of: key, in: removal.apex), by: node)
+        }
+        guard isStatic else { return (.done, commitZones()) }
         staticIndex.version = index
         zones.setStaticZone(nil, at: removal.apex)
-        regroupStatics()
-        return (.done, reshape())
+        reassignStaticsToZones()
+        return (.done, rebuildZones())
     }
 
     /// Updates the zones after claims or static sets have changed.
     mutating func commitZones() -> [ZoneChange] {
-        settleFallBacks()
-        settleAddresses()
+        updateFallbackNames()
+        processChangedAddresses()
         let changes = zones.commit(atSeconds: clockSeconds)
         markPending(changes)
         return changes
@@ -306,10 +318,10 @@ extension ReplicatedState {
 
     /// Moves static sets to the zones that they belong to when zones come or go. Called before the
     /// zones are built again.
-    mutating func regroupStatics() { regroupStatics(under: resolvedSettings) }
+    mutating func reassignStaticsToZones() { reassignStaticsToZones(under: resolvedSettings) }
 
     /// Moves static sets to the zones that they belong to under the given zone settings.
-    mutating func regroupStatics(under resolved: ZoneSettings) {
+    mutating func reassignStaticsToZones(under resolved: ZoneSettings) {
         let moves = zones.staticMoves(under: resolved)
         for move in moves {
             guard let set = zones.statics[move.source], let note = staticIndex.notes[move.source]
@@ -331,7 +343,7 @@ extension ReplicatedState {
     }
 
     /// Builds the zones again, since one came or went.
-    mutating func reshape() -> [ZoneChange] {
+    mutating func rebuildZones() -> [ZoneChange] {
         let resolved = resolvedSettings
         let before = zones.zones
         let changes = zones.configure(
@@ -353,9 +365,9 @@ extension ReplicatedState {
         var statics = StaticRecords()
         statics.zones = zones
         for (set, outer, note) in entries {
-            let place = StaticKey(set.key, outer: outer)
-            staticIndex.put(note, set, at: place, over: nil)
-            statics.replace(place, with: set)
+            let staticKey = StaticKey(set.key, outer: outer)
+            staticIndex.put(note, set, at: staticKey, over: nil)
+            statics.replace(staticKey, with: set)
         }
         self.zones.adopt(statics)
     }

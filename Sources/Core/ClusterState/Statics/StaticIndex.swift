@@ -19,7 +19,7 @@ package struct StaticNote: Hashable, Sendable {
 }
 
 /// The record sets of an import that has not ended.
-struct RecordStage: Hashable, Sendable {
+struct StagedImport: Hashable, Sendable {
     /// The sets that came so far.
     var sets: [RecordSet] = []
     /// When the first part came, in seconds since 1970.
@@ -28,7 +28,7 @@ struct RecordStage: Hashable, Sendable {
     var octets = 0
 
     /// How long an import may take after its first part.
-    static let lifeSeconds: UInt64 = 3_600
+    static let timeoutSeconds: UInt64 = 3_600
     /// How many imports may be under way; the oldest gives way to one more.
     static let countLimit = 2
     /// The largest import.
@@ -46,7 +46,7 @@ struct StaticIndex: Sendable {
     /// The index of the last command that changed static records.
     var version: UInt64 = 0
     /// Imports under way, by number.
-    var stages: [UInt64: RecordStage] = [:]
+    var stagedImports: [UInt64: StagedImport] = [:]
     /// The changes of zones that can be undone, by zone.
     var zoneChanges: [DomainName: ZoneChangeRecord] = [:]
     /// The sum of the hashes of all sets with their notes.
@@ -54,27 +54,29 @@ struct StaticIndex: Sendable {
 
     /// Records that a set at a place is put, replaced or removed.
     mutating func put(
-        _ note: StaticNote?, _ set: RecordSet?, at place: StaticKey, over former: RecordSet?
+        _ note: StaticNote?, _ set: RecordSet?, at staticKey: StaticKey, over former: RecordSet?
     ) {
-        if let former, let known = notes[place] {
-            digest.subtract(Self.digest(of: former, known, at: place))
+        if let former, let known = notes[staticKey] {
+            digest.subtract(Self.digest(of: former, known, at: staticKey))
         }
-        notes[place] = set == nil ? nil : note
-        if let set, let note { digest.add(Self.digest(of: set, note, at: place)) }
+        notes[staticKey] = set == nil ? nil : note
+        if let set, let note { digest.add(Self.digest(of: set, note, at: staticKey)) }
     }
 
     private static func digest(
-        of set: RecordSet, _ note: StaticNote, at place: StaticKey
+        of set: RecordSet, _ note: StaticNote, at staticKey: StaticKey
     ) -> Digest128 {
-        Digest128(hashing: Wire.encode(note.message(for: set, at: place)))
+        Digest128(hashing: Wire.encode(note.message(for: set, at: staticKey)))
     }
 
     /// When the next import has taken too long, in seconds since 1970.
     var nextExpirySeconds: UInt64? {
-        stages.values.map { $0.sinceSeconds.adding(RecordStage.lifeSeconds) }.min()
+        stagedImports.values.map { $0.sinceSeconds.adding(StagedImport.timeoutSeconds) }.min()
     }
 
     mutating func expire(atSeconds seconds: UInt64) {
-        stages = stages.filter { $0.value.sinceSeconds.adding(RecordStage.lifeSeconds) > seconds }
+        stagedImports = stagedImports.filter {
+            $0.value.sinceSeconds.adding(StagedImport.timeoutSeconds) > seconds
+        }
     }
 }

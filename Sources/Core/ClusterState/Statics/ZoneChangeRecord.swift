@@ -6,25 +6,25 @@ package import Zones
 /// the zone, so that it can be undone. Undoing is such a change too, so that it can be redone.
 struct ZoneChangeRecord: Hashable, Sendable {
     /// One set as it was before.
-    struct Former: Hashable, Sendable {
+    struct FormerSet: Hashable, Sendable {
         let key: RecordSetKey
         /// The set before the change; `nil` if there was none.
         let set: RecordSet?
         let comment: String
         /// The change removed the set; otherwise it put one in its place.
-        let isGone: Bool
+        let wasRemoved: Bool
     }
 
     /// The static zone before the change; `nil` if there was none.
     let formerZone: StaticZone?
     /// The static zone after the change; `nil` if there was none.
-    let presentZone: StaticZone?
+    let newZone: StaticZone?
     /// The sets that were changed.
-    var formers: [Former] = []
+    var formerSets: [FormerSet] = []
     /// The steps that gave leases to a key.
     var leases: [EditStep] = []
     /// The steps by which entries and their PTR records followed. From level 8 on.
-    var followed: [EditStep] = []
+    var sideEffects: [EditStep] = []
     /// The index of the command that made the change.
     var version: UInt64
     /// When it was made, in seconds since 1970.
@@ -36,12 +36,12 @@ struct ZoneChangeRecord: Hashable, Sendable {
     static let countLimit = 16
     /// The most octets of all these changes together.
     static let octetsLimit = 64 << 20
-    /// The usual size of a step in `leases` or `followed`.
+    /// The usual size of a step in `leases` or `sideEffects`.
     private static let stepOctets = 200
 
     /// About how many octets it takes.
     var octets: Int {
-        formers.reduce((leases.count + followed.count) * Self.stepOctets) { sum, former in
+        formerSets.reduce((leases.count + sideEffects.count) * Self.stepOctets) { sum, former in
             let data = former.set?.data.reduce(0) { $0 + $1.count + 8 } ?? 0
             return sum + 2 * former.key.owner.wire.count + former.comment.utf8.count + data
         }
@@ -51,12 +51,13 @@ struct ZoneChangeRecord: Hashable, Sendable {
 extension Revision {
     /// Whether the change added a zone, and changed no records.
     package var addsEmptyZone: Bool {
-        zoneChange.map { $0.formerZone == nil && $0.formers.isEmpty && $0.leases.isEmpty } ?? false
+        zoneChange.map { $0.formerZone == nil && $0.formerSets.isEmpty && $0.leases.isEmpty }
+            ?? false
     }
 }
 
 /// What undoing a change of a zone would do as things are now.
-package struct ZoneReversalPlan: Sendable {
+package struct ZoneUndoPlan: Sendable {
     package let apex: DomainName
     /// The version of the change that is undone.
     package let version: UInt64
@@ -65,7 +66,7 @@ package struct ZoneReversalPlan: Sendable {
     /// Whether the change to be undone was itself an undo, so that this plan is a redo.
     package let isRedo: Bool
     /// The sets before that change, with their comments.
-    let formers: [ZoneChangeRecord.Former]
+    let formerSets: [ZoneChangeRecord.FormerSet]
     /// The set that there would be again at each key; `nil` for none.
     package internal(set) var changes: ZoneAudit.Changes = [:]
     /// What stays as it is though the change concerned it, sorted by name and type.
@@ -77,22 +78,22 @@ package struct ZoneReversalPlan: Sendable {
     /// The zones that the changes are made in.
     package internal(set) var scope = ZoneAudit.Scope()
     /// The steps that undo the handover of imported DHCP leases to an update key.
-    var leases = KeyedUndo()
+    var leases = DynamicRecordUndo()
     /// The steps that take back what followed from the change; empty if that has changed since.
-    var followed: [EditStep] = []
+    var sideEffects: [EditStep] = []
     /// Guests lose names that they got only through the change.
     package internal(set) var takesNamesBack = false
 
     /// Whether the undo would change nothing.
     package var isEmpty: Bool { changes.isEmpty && !changesZone && leases.steps.isEmpty }
     /// The undo's changes to records that belong to update keys.
-    package var keyedSteps: [KeyedStep] { leases.steps.keyed }
+    package var keyedSteps: [DynamicRecordStep] { leases.steps.keyed }
     /// The names of leases that stay as their key has them, sorted.
-    package var keptLeases: [DomainName] { leases.kept.sorted() }
+    package var keptLeases: [DomainName] { leases.keptNames.sorted() }
 
     /// The set that there was before the change; `nil` if there was none.
     package func formerSet(at key: RecordSetKey) -> RecordSet? {
-        formers.first { $0.key == key }?.set
+        formerSets.first { $0.key == key }?.set
     }
 
     /// A record set that stays as it is.
@@ -116,7 +117,7 @@ package struct ZoneReversalPlan: Sendable {
     }
 }
 
-extension ZoneReversalPlan.Kept: CustomStringConvertible {
+extension ZoneUndoPlan.Kept: CustomStringConvertible {
     /// Names the set and says what becomes of it.
     package var description: String {
         switch reason {

@@ -24,7 +24,7 @@ package struct SDNTable: Sendable {
     private(set) var unmanaged = AddressIndex<SDNEntry.Key>()
 
     /// The most entries in one command.
-    private static let portionEntries = 4_096
+    private static let batchSize = 4_096
 
     /// The entries of an address, sorted by zone.
     func entries(of address: ScopedAddress) -> [SDNEntry] {
@@ -41,10 +41,10 @@ package struct SDNTable: Sendable {
             layout = new
             networks = new.subnets.map(new.network)
         }
-        index()
+        rebuildIndexes()
     }
 
-    private mutating func index() {
+    private mutating func rebuildIndexes() {
         addresses = AddressIndex()
         unmanaged = AddressIndex()
         let zonesWithoutDHCP = Set(layout.vnets.values.filter(\.lacksDHCP).map(\.zone))
@@ -88,16 +88,16 @@ package struct SDNTable: Sendable {
         let changed = listed.values.filter { entries[$0.key] != nil && entries[$0.key] != $0 }
         let added = listed.values.filter { entries[$0.key] == nil }.sorted { $0.key < $1.key }
             .prefix(SDNEntry.limit - entries.count + removed.count)
-        return first + Self.portions(removed).map { SDNChange(removed: $0) }
-            + Self.portions(changed + added).map { SDNChange(entries: $0) }
+        return first + Self.batches(removed).map { SDNChange(removed: $0) }
+            + Self.batches(changed + added).map { SDNChange(entries: $0) }
     }
 
-    private static func portions(_ entries: [SDNEntry]) -> [[SDNEntry]] {
-        entries.sorted { $0.key < $1.key }.batches(of: portionEntries).map(Array.init)
+    private static func batches(_ entries: [SDNEntry]) -> [[SDNEntry]] {
+        entries.sorted { $0.key < $1.key }.batches(of: batchSize).map(Array.init)
     }
 
     /// Everything, as a change of an empty table; `nil` if there is nothing.
-    var whole: SDNChange? {
+    var asFullChange: SDNChange? {
         guard layout != SDNLayout() || !entries.isEmpty else { return nil }
         return SDNChange(layout: layout, entries: entries.values.sorted { $0.key < $1.key })
     }

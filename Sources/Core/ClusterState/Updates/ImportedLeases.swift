@@ -32,18 +32,18 @@ package struct ImportedLeases {
         let names = Set(sets.filter { $0.isLeaseMark || $0.key.type == .ptr }.map(\.key.owner))
         let parts = sets.filter { $0.isLeasePart && names.contains($0.key.owner) }
         byName = Dictionary(grouping: parts, by: \.key.owner).filter { name, sets in
-            name != apex && !name.isWildcard && !isOperators(name, sets)
+            name != apex && !name.isWildcard && !belongsToOperator(name, sets)
                 && sets.contains { $0.isLeaseMark || pointsToLease($0) }
         }
     }
 
     /// Whether the name is an entry's, or a merge has joined the operator's address to the lease's.
-    private func isOperators(_ name: DomainName, _ sets: [RecordSet]) -> Bool {
-        let own = zones.statics.sets(at: name)
+    private func belongsToOperator(_ name: DomainName, _ sets: [RecordSet]) -> Bool {
+        let statics = zones.statics.sets(at: name)
         return sets.contains { set in
             !state.entries.named(set.pointee ?? name).isEmpty
-                || set.data.count > 1 && own.contains { $0.key == set.key }
-                    && !own.contains(where: \.isLeaseMark)
+                || set.data.count > 1 && statics.contains { $0.key == set.key }
+                    && !statics.contains(where: \.isLeaseMark)
         }
     }
 
@@ -77,14 +77,14 @@ package struct ImportedLeases {
     package func handover(to keyName: String) throws(Refusal) -> Handover {
         guard let key = state.updateKeys[keyName] else { throw .unknownKey(name: keyName) }
         let apexes = key.apexes(in: zones)
-        let mayHave = { (sets: [RecordSet], zone: DomainName) in
+        let mayWrite = { (sets: [RecordSet], zone: DomainName) in
             (apexes.contains(zone) || key.subtrees.contains(where: zone.isAtOrBelow))
                 && sets.map(\.key).allSatisfy {
                     key.mayWrite($0.type, at: $0.owner, in: zone, by: zones.rules)
-                        && !state.isBarredToKeys($0.owner)
+                        && !state.isReservedFromUpdates($0.owner)
                 }
         }
-        var given = byName.filter { mayHave($0.value, apex) }
+        var given = byName.filter { mayWrite($0.value, apex) }
         var result = Handover(
             rest: file.filter { given[$0.key.owner] == nil || !$0.isLeasePart },
             forbidden: byName.keys.filter { given[$0] == nil })
@@ -94,7 +94,7 @@ package struct ImportedLeases {
         for name in pointers.map(\.key.owner).sorted() where !name.isAtOrBelow(apex) {
             guard let zone = zones.apex(of: name) else { continue }
             let sets = zones.statics.sets(at: name).filter(\.isLeasePart)
-            guard mayHave(sets, zone) else {
+            guard mayWrite(sets, zone) else {
                 result.forbidden.append(name)
                 continue
             }
@@ -107,7 +107,7 @@ package struct ImportedLeases {
         result.forbidden.sort()
         result.steps += given.flatMap { steps(giving: $1, at: $0, to: keyName) }
             .sorted { $0.key < $1.key }.map(EditStep.keyed)
-        if let refusal = state.excess(of: result.steps) { throw refusal }
+        if let refusal = state.quotaRefusal(of: result.steps) { throw refusal }
         return result
     }
 
@@ -115,7 +115,7 @@ package struct ImportedLeases {
     /// gave, but nothing that the client wrote. A lease that the client renewed while the
     /// operator's records hid it gets the sets that it lacks.
     private func steps(giving sets: [RecordSet], at name: DomainName, to keyName: String)
-        -> [KeyedStep]
+        -> [DynamicRecordStep]
     {
         let present = zones.provisioned.keyed.sets(at: name, of: keyName)
         let written = present.filter { !$0.isImported }.map(\.records)
@@ -127,9 +127,10 @@ package struct ImportedLeases {
             new.writtenSeconds = state.clockSeconds
             new.isImported = true
             guard let former = present.first(where: { $0.records.key == set.key }) else {
-                return KeyedStep(new).reversed
+                return DynamicRecordStep(new).reversed
             }
-            return former.isImported && former.records != set ? KeyedStep(former, to: new) : nil
+            return former.isImported && former.records != set
+                ? DynamicRecordStep(former, to: new) : nil
         }
     }
 }

@@ -3,7 +3,7 @@ import Records
 import Zones
 
 extension ReplicatedState {
-    mutating func apply(_ change: KeyedChange) -> Outcome {
+    mutating func apply(_ change: UpdateKeyChange) -> Outcome {
         let name = change.keyName
         switch (change, updateKeys[name]) {
         case (.add, .some): return .refused(.keyExists(name: name))
@@ -63,14 +63,14 @@ extension ReplicatedState {
 
     /// Carries the running cluster's update keys and their records over into a restored state,
     /// since clients may be using them.
-    mutating func keepKeys(of present: ReplicatedState) {
+    mutating func carryOverKeys(from running: ReplicatedState) {
         recentUpdates = []
-        updateKeys.merge(present.updateKeys) { $1 }
-        if markingCluster == present.markingCluster { removedKeys.merge(present.removedKeys) }
-        for name in present.updateKeys.keys {
-            keySuccessSeconds[name] = present.keySuccessSeconds[name]
+        updateKeys.merge(running.updateKeys) { $1 }
+        if markingCluster == running.markingCluster { removedKeys.merge(running.removedKeys) }
+        for name in running.updateKeys.keys {
+            keySuccessSeconds[name] = running.keySuccessSeconds[name]
         }
-        for set in present.zones.provisioned.keyed.all {
+        for set in running.zones.provisioned.keyed.all {
             zones.setKeyed(set, at: set.records.key, of: set.keyName)
         }
     }

@@ -7,17 +7,19 @@ import Zones
 
 extension ReplicatedState {
     /// The sets of one key at some names, by type.
-    private typealias OwnSets = [DomainName: [RecordType: RecordSet]]
+    private typealias SetsByName = [DomainName: [RecordType: RecordSet]]
 
     /// Applies a dynamic update. Returns the refusal, or `nil` on success.
     mutating func apply(_ update: ZoneUpdate, with key: UpdateKey) -> Refusal? {
-        if let refusal = objection(to: update, with: key) { return refusal }
+        if let refusal = refusal(of: update, with: key) { return refusal }
         let now = clockSeconds
-        recentUpdates.removeAll { $0.seconds > now || now - $0.seconds > RecentUpdate.keptSeconds }
+        recentUpdates.removeAll {
+            $0.seconds > now || now - $0.seconds > RecentUpdate.retentionSeconds
+        }
         let digest = Digest128(hashing: Wire.encode(update.message)).octets
         guard !recentUpdates.contains(where: { $0.digest == digest }) else { return nil }
         let names = Set(update.steps.map(\.key.owner)).sorted()
-        var former = OwnSets()
+        var former = SetsByName()
         for name in names {
             for set in zones.provisioned.keyed.byName[name] ?? [] where set.keyName == key.name {
                 former[name, default: [:]][set.records.key.type] = set.records
@@ -33,7 +35,7 @@ extension ReplicatedState {
                 SetChange(key: RecordSetKey(owner: name, type: $0), old: old[$0], new: new[$0])
             }
         }
-        if let refusal = excess(of: changes, for: key) { return refusal }
+        if let refusal = quotaRefusal(of: changes, for: key) { return refusal }
         store(changes, for: key)
         for written in update.renewedSets.union(changes.map(\.key)).sorted()
         where rules.replay.managesLeases {
@@ -67,7 +69,7 @@ extension ReplicatedState {
     }
 
     /// Refuses an update that leaves its zone, exceeds the key's rights or has malformed data.
-    package func objection(to update: ZoneUpdate, with key: UpdateKey) -> Refusal? {
+    package func refusal(of update: ZoneUpdate, with key: UpdateKey) -> Refusal? {
         guard zones.apex(of: update.zone) == update.zone else {
             return .noSuchZone(update.zone)
         }
@@ -85,7 +87,7 @@ extension ReplicatedState {
                 return .beyondRights(.nameNotGranted(name, type: type))
             }
             guard step.kind == .add else { continue }
-            if isBarredToKeys(name) { return .beyondRights(.reservedName(name)) }
+            if isReservedFromUpdates(name) { return .beyondRights(.reservedName(name)) }
             // Only what does not fit its type is written in the generic form.
             if step.record.presentations.contains(where: { $0.hasPrefix("\\#") }) {
                 return .unusableRecord(.malformedData(step.key))
@@ -95,7 +97,7 @@ extension ReplicatedState {
     }
 
     /// Whether no update key may add records at the name: `wpad`, `isatap` or a reserved name.
-    func isBarredToKeys(_ name: DomainName) -> Bool {
+    func isReservedFromUpdates(_ name: DomainName) -> Bool {
         name.labels.first?.elementsEqual("wpad".utf8) == true
             || rules.guardsDiscoveryNames && name.isDiscoveryName
             || settings.naming.reservedNames.contains(name)
@@ -103,8 +105,8 @@ extension ReplicatedState {
 
     /// The refusal for a prerequisite that fails, if any. Prerequisites are checked against the
     /// published records, and the key's own sets even if another owner of the name hides them.
-    private func unmetPrerequisite(of update: ZoneUpdate, _ own: OwnSets) -> Refusal? {
-        let seen = { (key: RecordSetKey) in
+    private func unmetPrerequisite(of update: ZoneUpdate, _ own: SetsByName) -> Refusal? {
+        let visibleSets = { (key: RecordSetKey) in
             [zones.set(key), own[key.owner]?[key.type]].compactMap(\.self)
         }
         // Kea renews by removing and adding, so the operator's TXT record would end the name.
@@ -125,14 +127,15 @@ extension ReplicatedState {
             switch step.kind {
             case .nameInUse where !isInUse(key.owner): return .nameMissing(key.owner)
             case .nameNotInUse where isInUse(key.owner): return .nameInUse(key.owner)
-            case .setExists where seen(key).isEmpty: return .noRecord(key)
+            case .setExists where visibleSets(key).isEmpty: return .noRecord(key)
             case .setMissing where endsLease && own[key.owner]?[key.type] == nil: break
-            case .setMissing where !seen(key).isEmpty: return .recordsExist(.recordSet(key))
+            case .setMissing where !visibleSets(key).isEmpty: return .recordsExist(.recordSet(key))
             case .setHas: values[key, default: []].insert(step.data)
             default: break
             }
         }
-        let unmet = values.filter { key, data in !seen(key).contains { Set($0.data) == data } }
+        let unmet = values.filter { key, data in !visibleSets(key).contains { Set($0.data) == data }
+        }
         return unmet.keys.min().map { .noRecord($0) }
     }
 
@@ -159,18 +162,18 @@ extension ReplicatedState {
     }
 
     /// A refusal if the steps would exceed an update key's size limits or quotas; otherwise `nil`.
-    func excess(of steps: [EditStep]) -> Refusal? {
+    func quotaRefusal(of steps: [EditStep]) -> Refusal? {
         Dictionary(grouping: steps.keyed, by: \.keyName).sorted { $0.key < $1.key }
             .compactMap { name, steps in
                 let changes = steps.map {
                     SetChange(key: $0.key, old: $0.former?.records, new: $0.new?.records)
                 }
-                return updateKeys[name].flatMap { excess(of: changes, for: $0) }
+                return updateKeys[name].flatMap { quotaRefusal(of: changes, for: $0) }
             }.first
     }
 
     /// A refusal if the changes would exceed the key's size limits or quotas; otherwise `nil`.
-    private func excess(of changes: [SetChange], for key: UpdateKey) -> Refusal? {
+    private func quotaRefusal(of changes: [SetChange], for key: UpdateKey) -> Refusal? {
         let before = zones.provisioned.keyed.usage[key.name] ?? KeyedRecords.Usage()
         var usage = before
         for change in changes {

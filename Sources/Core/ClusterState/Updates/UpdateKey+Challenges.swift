@@ -16,7 +16,7 @@ extension UpdateKey {
     }
 
     /// Refuses an update that adds a record which `mayAdd` forbids.
-    package func objection(toAdditionsOf update: ZoneUpdate, in zones: ZoneSet) -> Refusal? {
+    package func refusal(ofAdditionsIn update: ZoneUpdate, in zones: ZoneSet) -> Refusal? {
         let keys = Set(update.steps.filter { $0.kind == .add }.map(\.key)).sorted()
         return keys.first { !mayAdd($0.type, at: $0.owner, in: zones) }
             .map { .beyondRights(.nameNotGranted($0.owner, type: $0.type)) }

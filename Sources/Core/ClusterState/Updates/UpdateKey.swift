@@ -25,7 +25,7 @@ package struct UpdateKey: Hashable, Sendable {
     /// How many keys there can be.
     package static let limit = 64
     /// How many zones a key can be given, and how many networks.
-    package static let placeLimit = 256
+    package static let scopeLimit = 256
     /// The most record sets that one key can have.
     package static let setLimit = 10_000
     /// The most data in all sets of a key.
@@ -64,13 +64,13 @@ package struct UpdateKey: Hashable, Sendable {
 
     /// The zones that the key may write to.
     package func apexes(in zones: ZoneSet) -> Set<DomainName> {
-        let inner = zones.zones.keys.filter {
+        let nested = zones.zones.keys.filter {
             $0 != zones.catalog && subtrees.contains(where: $0.isAtOrBelow)
         }
         let reverse = zones.reverseNetworks.filter { zone in
             networks.contains { $0.contains(zone.network) || zone.network.contains($0) }
         }
-        return Set(subtrees.compactMap { zones.apex(of: $0) } + inner + reverse.map(\.apex))
+        return Set(subtrees.compactMap { zones.apex(of: $0) } + nested + reverse.map(\.apex))
     }
 
     /// Whether it may change a set in a zone.

@@ -3,7 +3,7 @@ package import Inventory
 /// Whether the guest runs, as far as it decides who gets a disputed name or address; the best
 /// first.
 package enum Presence: Hashable, Sendable, Comparable {
-    /// The guest runs, or was stopped less than `GuestPast.restartSeconds` ago.
+    /// The guest runs, or was stopped less than `GuestHistory.restartSeconds` ago.
     case running
     /// The guest is stopped, or its state is unknown.
     case stopped

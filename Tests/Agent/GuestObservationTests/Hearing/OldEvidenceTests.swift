@@ -52,7 +52,7 @@ import Testing
         try hosts.apply(.claim(request))
         guard confirms else { return }
         try hosts.apply(
-            .settleClaim(ClaimSettlement(.confirm, pool: request.pool, key: request.key)))
+            .settleClaim(ClaimAction(.confirm, pool: request.pool, key: request.key)))
     }
 
     @Test(arguments: [true, false])

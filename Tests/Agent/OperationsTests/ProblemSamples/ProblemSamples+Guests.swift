@@ -82,7 +82,7 @@ extension ProblemSamples {
         let nic = guest.interfaces[0]
         let own = try address("10.0.5.1")
         let other = HeardAddress(try address("10.0.5.251"), evidence: .reply, sinceSeconds: now)
-        let objections: [HearingObjection] = [.onlyReply, .gateway, .otherMAC(try mac())]
+        let objections: [HeardAddressRejection] = [.onlyReply, .gateway, .otherMAC(try mac())]
         return objections.map {
             hearing.notice(
                 about: guest, RefusedAddress(interface: nic, heard: other, objection: $0))

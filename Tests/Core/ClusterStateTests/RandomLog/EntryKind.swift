@@ -119,7 +119,7 @@ extension Command.Body {
     }
 }
 
-extension ClaimSettlement {
+extension ClaimAction {
     fileprivate var kind: EntryKind.Claims {
         switch action {
         case .confirm: .confirm
@@ -129,7 +129,7 @@ extension ClaimSettlement {
     }
 }
 
-extension ReservationEnd {
+extension ReservationRemoval {
     fileprivate var kind: EntryKind.Claims {
         switch subject {
         case .key: .freeKey
@@ -164,7 +164,7 @@ extension Edit {
     }
 }
 
-extension KeyedChange {
+extension UpdateKeyChange {
     fileprivate var kind: EntryKind.Keys {
         switch self {
         case .add: .add

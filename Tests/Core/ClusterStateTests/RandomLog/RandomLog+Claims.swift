@@ -12,7 +12,7 @@ extension RandomLog {
         case .claim:
             oneIn(4)
                 ? RandomCommands.claim(&random)
-                : .claim(try claimRequest().decided(in: state, limit: 3))
+                : .claim(try claimRequest().withChosenAddresses(in: state, limit: 3))
         case .confirm: try settlement(.confirm)
         case .release: try settlement(.release)
         case .withdraw: try settlement(.withdraw)
@@ -42,11 +42,11 @@ extension RandomLog {
         return request
     }
 
-    private func settlement(_ action: ClaimSettlement.Action) throws -> Command.Body? {
+    private func settlement(_ action: ClaimAction.Kind) throws -> Command.Body? {
         let claim = try pick(after: .claims(.claim)) {
             state.claims.sorted { $0.scopedAddress < $1.scopedAddress }
         }
-        return claim.map { .settleClaim(ClaimSettlement(action, pool: $0.pool, key: $0.key)) }
+        return claim.map { .settleClaim(ClaimAction(action, pool: $0.pool, key: $0.key)) }
     }
 
     private func provision() throws -> Command.Body {
@@ -67,14 +67,15 @@ extension RandomLog {
     }
 
     private func reservationEnd(
-        by subject: (Reservation) -> ReservationEnd.Subject
+        by subject: (Reservation) -> ReservationRemoval.Subject
     ) throws -> Command.Body? {
         let reservation = try pick(after: .claims(.reserve)) {
             state.reservations.sorted { ($0.address, $0.key) < ($1.address, $1.key) }
         }
         return reservation.map {
             let holders = OutsideHolders(["netbox \($0.address)"])
-            return .freeAddress(ReservationEnd(subject($0), in: $0.pool, outsideHolders: holders))
+            return .freeAddress(
+                ReservationRemoval(subject($0), in: $0.pool, outsideHolders: holders))
         }
     }
 
@@ -91,7 +92,7 @@ extension RandomLog {
 
     private func allocated() throws -> Command.Body? {
         let open = try pick(after: .claims(.beginAllocation)) {
-            state.allocations.filter { $0.made == nil && !$0.isEnding }
+            state.allocations.filter { $0.created == nil && !$0.isBeingRemoved }
         }
         guard let open else { return nil }
         let made = AllocatedAddress(object: "17", address: address(among: 15...40))

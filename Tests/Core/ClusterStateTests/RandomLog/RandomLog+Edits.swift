@@ -25,7 +25,7 @@ extension RandomLog {
             return .edit(.entries(edit))
         case .undo:
             let revision = try pick(after: .edits(.entries)) {
-                Array(state.revisions.filter { !$0.isUndone && !$0.isFinal }.suffix(3))
+                Array(state.revisions.filter { !$0.isUndone && !$0.isIrreversible }.suffix(3))
             }
             return revision.map { .edit(.undo(order: $0.order)) }
         case .forget:
@@ -41,7 +41,8 @@ extension RandomLog {
         case .unwatch:
             let resolver = try pick(after: .edits(.watch)) { state.resolvers.all }
             return resolver.map { .edit(.resolver(.unwatch($0))) }
-        case .dismissStep: return .edit(.resolver(.dismissStep(!state.resolvers.isStepDismissed)))
+        case .dismissStep:
+            return .edit(.resolver(.dismissStep(!state.resolvers.isReminderDismissed)))
         }
     }
 
@@ -60,7 +61,7 @@ extension RandomLog {
     /// Gives a network a DHCP pool, as an import does.
     private func poolChange() throws -> NetworkChange {
         let pool = try pool()
-        let former = state.givenSettings.addedNetworks.first { $0.network.pool == pool }
+        let former = state.configuredSettings.addedNetworks.first { $0.network.pool == pool }
         var new = former ?? AddedNetwork(amending: pool)
         new.network.dhcpRanges = [AddressRange(address())]
         return NetworkChange(from: former, to: new)
@@ -68,10 +69,10 @@ extension RandomLog {
 
     /// Adds, changes, moves or removes an entry.
     private func entryEdit() throws -> EntryEdit {
-        let former = oneIn(2) ? nil : pick(state.ownEntries.map(\.address).sorted())
+        let former = oneIn(2) ? nil : pick(state.manualEntries.map(\.address).sorted())
         guard former == nil || !oneIn(3) else { return EntryEdit([.init(from: former, to: nil)]) }
         let free = address(among: 15...30)
-        var entry = OwnEntry(
+        var entry = ManualEntry(
             (oneIn(2) ? former : nil) ?? ScopedAddress(free), name: oneIn(5) ? nil : try name(),
             mac: oneIn(2) ? nil : try mac(), note: any("", "in the attic"))
         if entry.name != nil, oneIn(3) {
@@ -87,7 +88,7 @@ extension RandomLog {
             }
         }
         let sealed = random.octets(12...12)
-        let change: KeyedChange? =
+        let change: UpdateKeyChange? =
             switch kind {
             case .add: .add(try updateKey("key\(newNumber())", sealed: sealed))
             case .setRights:

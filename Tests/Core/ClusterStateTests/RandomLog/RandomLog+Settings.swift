@@ -11,7 +11,7 @@ extension RandomLog {
         switch kind {
         case .configure:
             return .configure(
-                try settings(), ConfigureTerms(isApproved: steps.isEmpty || !oneIn(4)))
+                try settings(), ConfigureConditions(isApproved: steps.isEmpty || !oneIn(4)))
         case .settle:
             if state.pendingSettings == nil {
                 var poorer = state.fileSettings
@@ -52,7 +52,7 @@ extension RandomLog {
             settings.ipamServers["netbox"] = ProviderSettings(isAutomaticallyApproved: oneIn(2))
         }
         if oneIn(3) { settings.networks = [try network("10.0.5.0/24")] }
-        return state.rules.readable(settings)
+        return state.rules.compatibleSettings(settings)
     }
 
     private func network(_ prefix: String) throws -> Network {
@@ -66,22 +66,23 @@ extension RandomLog {
     private func networkChange() throws -> NetworkChange {
         let (name, prefix) = any(
             ("lan", "10.0.5.0/27"), ("dmz", "10.0.6.0/24"), ("v6", "fd00::/64"))
-        let former = state.givenSettings.addedNetworks.first { $0.name == name }
+        let former = state.configuredSettings.addedNetworks.first { $0.name == name }
         guard former == nil || !oneIn(3) else { return NetworkChange(from: former, to: nil) }
         var network = try network(prefix)
         network.name = name
         let domain = try StateUnderTest.name(any("example.com", "dmz.example.com", "home.test"))
-        let names: AddedNetwork.Names = any(.unsaid, .leftOut, .inDomain(domain), .inDomain(domain))
+        let names: AddedNetwork.Names = any(
+            .unspecified, .leftOut, .inDomain(domain), .inDomain(domain))
         return NetworkChange(from: former, to: AddedNetwork(network, names: names))
     }
 
     /// The commands that restore a backup of an earlier state, which this cluster would accept.
     private func restoringCommands() throws -> [Command.Body] {
-        let usable = steps.map(\.state).filter { state.objection(toRestoring: $0) == nil }
+        let usable = steps.map(\.state).filter { state.refusal(ofRestoring: $0) == nil }
         var backup = usable.first ?? state
         backup.trimForBackup()
         backup = try ReplicatedState(anySnapshot: backup.snapshot())
-        backup.handOver(to: StateUnderTest.cluster, keys: [:])
+        backup.prepareRestore(into: StateUnderTest.cluster, keys: [:])
         return backup.restoringCommands(as: UInt64(newNumber()))
     }
 
@@ -104,13 +105,13 @@ extension RandomLog {
         case .releaseProvider: return .releaseBrake(.provider(any(provider, "netbox"), zone: zone))
         case .pause: return .pausePublishing(oneIn(2))
         case .keepMarks:
-            let marks = keys.prefix(3).map { KeptMark($0, text: any("ours", "ours", "")) }
+            let marks = keys.prefix(3).map { StoredMark($0, text: any("ours", "ours", "")) }
             return .keepMarks(provider: provider, marks)
         case .forgetProvider: return .forgetProvider(any("powerdns", "else", "outside"))
         case .markGuestsPending: return .markGuestsPending(server: "netbox", guests)
         case .recordGuests:
             return .recordGuests(
-                GuestWriteReport(
+                IPAMWriteReport(
                     server: "netbox", plannedAtIndex: planned, done: guests, counted: number(0...9))
             )
         }

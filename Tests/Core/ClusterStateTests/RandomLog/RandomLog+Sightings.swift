@@ -111,7 +111,7 @@ extension RandomLog {
         }
         return SDNChange(
             layout: layout, entries: entries,
-            removed: half(of: state.sdn.whole?.entries ?? []))
+            removed: half(of: state.sdn.asFullChange?.entries ?? []))
     }
 
     private func links() throws -> HostLinks {

@@ -20,9 +20,9 @@ extension RandomLog {
             return apex.map { .removeZone(ZoneRemoval($0, withRecords: true)) }
         case .reverseZone:
             let apex = try pick(after: .zones(.importZone)) {
-                state.zones.serials.keys.sorted().filter { state.reversibleVersion(of: $0) != nil }
+                state.zones.serials.keys.sorted().filter { state.undoableVersion(of: $0) != nil }
             }
-            return apex.map { .reverseZone(ZoneReversal($0, takesNames: oneIn(2))) }
+            return apex.map { .reverseZone(ZoneUndo($0, takesNames: oneIn(2))) }
         case .restoreState:
             let apexes = try [StateUnderTest.name("static.test")] + state.zones.zones.keys.sorted()
             let chosen = apexes.filter { state.zones.signed[$0] != nil || oneIn(3) }
@@ -75,7 +75,7 @@ extension RandomLog {
             return .editRecords(RecordEdit([.init(key, nil)]))
         }
         if oneIn(4), let set = pick(state.zones.provisioned.keyed.all) {
-            var removal = KeyedRemoval(keyName: set.keyName)
+            var removal = DynamicRecordRemoval(keyName: set.keyName)
             removal.names = [set.records.key.owner]
             var edit = RecordEdit([])
             edit.keyed = [removal]
@@ -104,7 +104,7 @@ extension RandomLog {
         return zoneImport
     }
 
-    private func signingOrder() throws -> SigningOrder {
+    private func signingOrder() throws -> SigningRequest {
         let main = try StateUnderTest.name("example.com")
         let apex =
             state.zones.signed[main] == nil ? main : pick(state.zones.zones.keys.sorted()) ?? main
@@ -112,7 +112,7 @@ extension RandomLog {
             tag: UInt16(newNumber()), role: .combined, algorithm: .ecdsaP256,
             publicKey: random.octets(8...8), sealedPrivateKey: [1, 2, 3],
             createdSeconds: cluster.time, stage: .active)
-        return SigningOrder(
+        return SigningRequest(
             apex, policy: SigningPolicy(denial: any(.nsec, .nsec3)), keys: [key],
             base: state.zones.signed[apex]?.version ?? 0)
     }

@@ -264,7 +264,7 @@ struct ClientLoad {
     ) -> (Command, Kind) {
         let fence = random.oneIn(3) ? nil : fences[pool][key]
         let isConfirmed = random.oneIn(3)
-        let settlement = ClaimSettlement(
+        let settlement = ClaimAction(
             isConfirmed ? .confirm : .release, pool: claims.pools[pool], key: claims.keys[key],
             grantedAtIndex: fence)
         let operation = history.begin(

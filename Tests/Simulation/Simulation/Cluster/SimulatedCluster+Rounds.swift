@@ -41,7 +41,7 @@ extension SimulatedCluster {
                 [Command(.raiseLevel(common), atSeconds: seconds, term: life.status.term)], .level,
                 on: node)
         }
-        if let foreignReplica = life.state.foreignReplicas.first.flatMap(ReplicaID.init) {
+        if let foreignReplica = life.state.replicasWithoutMember.first.flatMap(ReplicaID.init) {
             propose(.remove(foreignReplica), MembershipContext(timeSeconds: seconds), on: node)
         }
     }

@@ -44,7 +44,9 @@ extension NICChoice {
         case .notReported: notReported(validator)
         case .reconfigured: reconfigured
         case .takenOver:
-            earlier.filter { validator.isTakenOver($0.address.address, on: interface, from: guest) }
+            earlier.filter {
+                validator.hasFailedOver($0.address.address, on: interface, from: guest)
+            }
         case .leaseOver:
             leftBehind.filter {
                 isLeasedToOther($0, validator) || isReusedAfterLease($0.address.address, validator)

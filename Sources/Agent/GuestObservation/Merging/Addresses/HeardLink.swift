@@ -135,7 +135,9 @@ struct HeardLink {
     func beginning(_ validator: inout HeardAddressValidator) -> GuestAddress? {
         guard present.isEmpty || !own(among: choice.replaced).isEmpty, let best = best(&validator)
         else { return nil }
-        return validator.completed(best, on: interface).map { GuestAddress($0, origin: .heard) }
+        return validator.withPrefixLength(best, on: interface).map {
+            GuestAddress($0, origin: .heard)
+        }
     }
 
     /// The best of the addresses that the link does not have and may get.
@@ -156,8 +158,8 @@ struct HeardLink {
                 // Gratuitous ARP may be about a shared address.
                 return false
             }
-            return validator.objection(
-                to: entry, on: interface, of: choice.guest, hasAnswered: hasAnswered) == nil
+            return validator.rejection(
+                of: entry, on: interface, of: choice.guest, hasAnswered: hasAnswered) == nil
         }
         let rank = { [validator] (entry: HeardAddress) in
             (validator.isMapped(entry.address, on: interface) ? 0 : 2)
@@ -178,7 +180,7 @@ struct HeardLink {
 
     private func isShared(_ entry: HeardAddress, _ validator: HeardAddressValidator) -> Bool {
         entry.evidence < .lease
-            && validator.isShared(entry.address, on: interface, of: choice.guest)
+            && validator.isHeardFromOtherGuest(entry.address, on: interface, of: choice.guest)
     }
 
     /// A configured address in whose place the guest uses another one.
@@ -211,7 +213,8 @@ struct HeardLink {
         .sorted().suffix(HeardAddress.limit)
         check.agentSeenSeconds = choice.facts.guest.seenSeconds
         check.isShared =
-            old.map { validator.isShared($0, on: interface, of: choice.guest) } ?? false
+            old.map { validator.isHeardFromOtherGuest($0, on: interface, of: choice.guest) }
+            ?? false
         check.awaitsDHCPAck =
             known.isEmpty && newAddresses.contains { $0.hasStrongEvidence && $0.evidence < .grant }
         check.mayProbe = choice.facts.guest.mayAsk && choice.guest.runState != .paused

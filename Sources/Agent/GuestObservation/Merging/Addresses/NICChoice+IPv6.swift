@@ -69,7 +69,7 @@ extension NICChoice {
             else { return false }
             let isLeased = leases(validator).contains { $0.address == address && !$0.isReleased }
             return (isLeased || found.origin == .agent)
-                && validator.mayReturn(heard, to: interface, of: guest)
+                && validator.mayRegain(heard, to: interface, of: guest)
         }
     }
 
@@ -81,9 +81,9 @@ extension NICChoice {
     {
         entries.filter {
             !interface.has($0.address)
-                && validator.objection(to: $0, on: interface, of: guest) == nil
+                && validator.rejection(of: $0, on: interface, of: guest) == nil
         }
-        .compactMap { validator.completed($0, on: interface) }.map {
+        .compactMap { validator.withPrefixLength($0, on: interface) }.map {
             GuestAddress($0, origin: .heard)
         }
     }

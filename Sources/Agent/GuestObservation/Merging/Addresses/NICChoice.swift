@@ -35,11 +35,11 @@ struct NICChoice {
         let ipv6 = laterIPv6(&validator) + leasedIPv6(&validator)
         for found in links.compactMap({ $0.beginning(&validator) }) + ipv6 {
             interface.addresses.append(found)
-            validator.give(found.address.address, to: interface, of: guest)
+            validator.reserve(found.address.address, to: interface, of: guest)
         }
         for found in returningIPv6(validator) {
             interface.addresses.append(found)
-            validator.give(found.address.address, to: interface, of: guest)
+            validator.reserve(found.address.address, to: interface, of: guest)
         }
         if let hint, interface.addresses(of: .ipv4).isEmpty { interface.addresses.append(hint) }
         // If an address is both heard and configured, keep only the heard entry.

@@ -64,7 +64,7 @@ extension Problem {
 
     /// The problem that a provider's list of zones leaves out a domain.
     ///
-    /// - Parameter isLoss: see `UnlistedDomain.isLoss`.
+    /// - Parameter isLoss: see `UnlistedDomain.isLikelyMistake`.
     static func providerDomainUnlisted(_ domain: DomainName, at provider: String, isLoss: Bool)
         -> Problem
     {

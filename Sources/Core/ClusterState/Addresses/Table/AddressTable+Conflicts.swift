@@ -2,7 +2,7 @@ package import Inventory
 import Zones
 
 /// Users of one address that cannot all have it. At least one of them is a guest.
-package struct UseConflict: Hashable, Sendable {
+package struct AddressUseConflict: Hashable, Sendable {
     package let address: ScopedAddress
     /// The guests in the conflict, sorted by VMID.
     package let guests: [AddressUse]
@@ -18,24 +18,25 @@ package struct UseConflict: Hashable, Sendable {
 
 extension AddressTable {
     /// The conflicts, sorted by address.
-    package var conflicts: [UseConflict] { conflicts { _ in true } }
+    package var conflicts: [AddressUseConflict] { conflicts { _ in true } }
 
     /// The conflicts at the addresses that meet a condition, sorted by address.
-    package func conflicts(where isWanted: (ScopedAddress) -> Bool) -> [UseConflict] {
+    package func conflicts(where isWanted: (ScopedAddress) -> Bool) -> [AddressUseConflict] {
         let claimed = state.claimTable.claims.values.filter {
-            isWanted($0.scopedAddress) && foreignHolder(at: $0) != nil
+            isWanted($0.scopedAddress) && unintendedGuest(at: $0) != nil
         }
         var addresses = Set(claimed.map(\.scopedAddress))
-        addresses.formUnion(state.guestAddresses.living.shared.filter(isWanted))
+        addresses.formUnion(state.guestAddresses.existing.shared.filter(isWanted))
         addresses.formUnion(state.hostAddresses.keys.filter(isWanted))
         addresses.formUnion(state.zones.keptPointers.keys.filter(isWanted))
-        addresses.formUnion(doubtfulSDNAddresses(where: isWanted))
+        addresses.formUnion(mismatchedSDNAddresses(where: isWanted))
         addresses.formUnion(state.entries.all.keys.filter(isWanted))
         return conflicts(at: addresses)
     }
 
     /// The addresses in SDN's IPAM that are used by a guest other than the one their entry names.
-    private func doubtfulSDNAddresses(where isWanted: (ScopedAddress) -> Bool) -> [ScopedAddress] {
+    private func mismatchedSDNAddresses(where isWanted: (ScopedAddress) -> Bool) -> [ScopedAddress]
+    {
         state.sdn.addresses.all.map(\.key).filter(isWanted).filter { address in
             state.guests(using: address).contains { id in
                 state.sdn.entries(of: address).contains { $0.vmid != id.vmid }
@@ -43,55 +44,60 @@ extension AddressTable {
         }
     }
 
-    func conflicts(at addresses: Set<ScopedAddress>) -> [UseConflict] {
+    func conflicts(at addresses: Set<ScopedAddress>) -> [AddressUseConflict] {
         addresses.filter { !state.guests(using: $0).isEmpty && !$0.address.isLinkLocal }.sorted()
             .compactMap(conflict)
     }
 
     /// The conflict at an address; `nil` if there is none.
-    package func conflict(at address: ScopedAddress) -> UseConflict? {
+    package func conflict(at address: ScopedAddress) -> AddressUseConflict? {
         conflict(at: address, among: uses(of: address))
     }
 
-    func conflict(at address: ScopedAddress, among uses: [AddressUse]) -> UseConflict? {
+    func conflict(at address: ScopedAddress, among uses: [AddressUse]) -> AddressUseConflict? {
         guard uses.count > 1 else { return nil }
-        let living = uses.filter { $0.useKind == .guest }
-        let rivals = rivals(among: living, at: address)
-        guard !rivals.isEmpty else { return nil }
+        let guestUses = uses.filter { $0.useKind == .guest }
+        let competitors = competingGuests(among: guestUses, at: address)
+        guard !competitors.isEmpty else { return nil }
         let other = uses.first { use in
             switch use.usedBy {
             // A node of the cluster may itself be a VM in it.
-            case .host(let name): rivals.contains { !$0.entry.guest.isCalled(name) }
+            case .host(let name): competitors.contains { !$0.entry.guest.isNamed(name) }
             case .sdnEntry(let entry):
-                !rivals.contains { entry.fits($0.entry.guest.id, mac: $0.interface.mac) }
-            case .reservation: isDisplaced(owner(of: address, among: living), at: address)
+                !competitors.contains { entry.fits($0.entry.guest.id, mac: $0.interface.mac) }
+            case .reservation:
+                isClaimedForOtherMAC(winningGuest(of: address, among: guestUses), at: address)
             case .claim(let claim):
-                isDisplaced(owner(of: address, among: living), at: address)
-                    || foreignHolder(at: claim) != nil
-            case .entry(let entry): !rivals.contains { state.fits(entry, $0.entry.guest) }
+                isClaimedForOtherMAC(winningGuest(of: address, among: guestUses), at: address)
+                    || unintendedGuest(at: claim) != nil
+            case .entry(let entry): !competitors.contains { state.matches(entry, $0.entry.guest) }
             case .otherHostLink, .guest, .gateway, .record, .keyRecord, .nameServer, .device,
                 .behind, .range:
                 false
             }
         }
-        guard rivals.count > 1 || other != nil else { return nil }
-        let onWire = rivals.filter(\.isOnWire).map { ($0.use, island(of: $0, at: address)) }
-        var counts = Dictionary(onWire.map { ($0.1, 1) }, uniquingKeysWith: +)
+        guard competitors.count > 1 || other != nil else { return nil }
+        let active = competitors.filter(\.isActive).map {
+            ($0.use, isolatedSegment(of: $0, at: address))
+        }
+        var counts = Dictionary(active.map { ($0.1, 1) }, uniquingKeysWith: +)
         if other?.useKind == .host { counts[nil, default: 0] += 1 }
-        let clash = onWire.first { counts[$0.1, default: 0] > 1 }
-        let link = (clash ?? onWire.first { $0.1 == nil } ?? onWire.first)?.1
-        let places = Dictionary(
-            rivals.map { (island(of: $0, at: address), 1) }, uniquingKeysWith: +)
-        let isApart = rivals.count > 1 || other?.useKind == .host
-        return UseConflict(
-            address: address, guests: rivals.map(\.use),
-            answering: onWire.filter { $0.1 == link }.map(\.0), other: other,
+        let clash = active.first { counts[$0.1, default: 0] > 1 }
+        let segment = (clash ?? active.first { $0.1 == nil } ?? active.first)?.1
+        let countsBySegment = Dictionary(
+            competitors.map { (isolatedSegment(of: $0, at: address), 1) }, uniquingKeysWith: +)
+        let hasSeveralMachines = competitors.count > 1 || other?.useKind == .host
+        return AddressUseConflict(
+            address: address, guests: competitors.map(\.use),
+            answering: active.filter { $0.1 == segment }.map(\.0), other: other,
             isInUseTwice: clash != nil,
-            isolated: onWire.filter { isApart && $0.1 != nil && places[$0.1] == 1 }.map(\.0))
+            isolated: active.filter {
+                hasSeveralMachines && $0.1 != nil && countsBySegment[$0.1] == 1
+            }.map(\.0))
     }
 
     /// An isolated layer 2 segment on one host: a bridge or VLAN without an uplink.
-    private struct Island: Hashable {
+    private struct IsolatedSegment: Hashable {
         let node: String
         /// `nil` for bridges with other links, which may join them to each other.
         let bridge: String?
@@ -100,46 +106,53 @@ extension AddressTable {
 
     /// The isolated segment that the guest's NIC is on; `nil` if its bridge may have an uplink, or
     /// the host routes the address there.
-    private func island(of user: GuestUse, at address: ScopedAddress) -> Island? {
+    private func isolatedSegment(of user: GuestUse, at address: ScopedAddress) -> IsolatedSegment? {
         let nic = user.interface
         let node = user.entry.guest.node
         guard nic.hasUplink == false, let bridge = nic.attachment?.bridge else { return nil }
-        let near = (state.links[node]?.links ?? []).filter {
+        let relatedLinks = (state.links[node]?.links ?? []).filter {
             $0.name == bridge || $0.master == bridge || $0.below == bridge
         }
         // On a VLAN-aware bridge, the host's own address is not in the guest's VLAN.
-        let isRouted = near.contains { link in
+        let isRouted = relatedLinks.contains { link in
             (nic.attachment?.tag.map { link.kind == .vlan($0) } ?? true)
                 && link.addresses.contains { $0.network.contains(address.address) }
         }
         return isRouted
-            ? nil : Island(node: node, bridge: near.count > 1 ? nil : bridge, vlan: nic.vlan)
+            ? nil
+            : IsolatedSegment(
+                node: node, bridge: relatedLinks.count > 1 ? nil : bridge, vlan: nic.vlan)
     }
 
     /// The guests that compete for an address. If one has it by DHCP lease or from the operator,
     /// omits those that neither run nor have it configured: they will ask for a new lease anyway.
     /// A floating address belongs to whichever guest answers there.
-    private func rivals(among living: [AddressUse], at address: ScopedAddress) -> [GuestUse] {
-        let all = living.compactMap { GuestUse($0, at: address, in: state) }
-            .filter { $0.isRival && !$0.isLeftBehind }
+    private func competingGuests(among guestUses: [AddressUse], at address: ScopedAddress)
+        -> [GuestUse]
+    {
+        let all = guestUses.compactMap { GuestUse($0, at: address, in: state) }
+            .filter { $0.isExclusive && !$0.isStale }
         guard all.count > 1 else { return all }
         if all.allSatisfy({ state.isFloating(address.address, on: $0.interface, of: $0.entry) }) {
-            return all.filter(\.isOnWire)
+            return all.filter(\.isActive)
         }
         guard all.contains(where: { $0.isLeased || $0.isAssigned }) else { return all }
         return all.filter { $0.isRunning || $0.isConfigured }
     }
 
     /// A guest that uses an address claimed for another guest; `nil` if the intended one uses it.
-    func foreignHolder(at claim: Claim) -> GuestID? {
-        guard let wanted = claim.guest else { return nil }
+    func unintendedGuest(at claim: Claim) -> GuestID? {
+        guard let intended = claim.guest else { return nil }
         let address = claim.scopedAddress
-        let there = state.guests(using: address)
-        guard !there.contains(where: { state.guests[$0].map { wanted.matches($0.guest) } ?? false })
+        let guestIDs = state.guests(using: address)
+        guard
+            !guestIDs.contains(where: {
+                state.guests[$0].map { intended.matches($0.guest) } ?? false
+            })
         else { return nil }
-        return there.first { id in
+        return guestIDs.first { id in
             guestUse(.guest, of: address, by: id).flatMap { GuestUse($0, at: address, in: state) }?
-                .isRival ?? false
+                .isExclusive ?? false
         }
     }
 }

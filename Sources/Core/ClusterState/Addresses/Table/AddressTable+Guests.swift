@@ -3,7 +3,7 @@ package import Inventory
 // The existing guests that a request for a claim is about.
 
 /// A guest, and the address that it has in one network.
-package struct Resident: Sendable {
+package struct AddressedGuest: Sendable {
     package let guest: Guest
     package let address: IPAddress
 }
@@ -12,55 +12,58 @@ extension AddressTable {
     /// The existing guest whose current address a request asks for, either by VMID or by giving the
     /// address together with the VMID or name. `nil` if the request names no such guest, or its key
     /// gets that address anyway.
-    package func resident(askedForBy request: ClaimRequest) -> Resident? {
-        guard request.key.mac == nil, !state.isGuests(request)
+    package func existingGuest(requestedBy request: ClaimRequest) -> AddressedGuest? {
+        guard request.key.mac == nil, !state.asksForGuestsOwnAddress(request)
         else { return nil }
-        if let address = request.namedAddress {
+        if let address = request.explicitAddress {
             guard state.claim(on: address) == nil else { return nil }
             let named = request.guest ?? ClaimedGuest(name: request.guestName)
-            return guests(at: address).first { named.matches($0) && rival(of: $0, address) == nil }
-                .map { Resident(guest: $0, address: address.address) }
+            return guests(at: address).first {
+                named.matches($0) && competingUse(of: $0, address) == nil
+            }
+            .map { AddressedGuest(guest: $0, address: address.address) }
         }
         let held = state.claim(of: request.key, in: request.pool)
-        guard request.isChosenHere, held == nil || held?.expiresAtSeconds != nil,
-            let resident = resident(numberedIn: request),
-            request.guest?.isNumberAndName(of: resident.guest) ?? false
+        guard request.isAutomatic, held == nil || held?.expiresAtSeconds != nil,
+            let existing = existingGuest(withVMIDOf: request),
+            request.guest?.matchesVMIDAndName(of: existing.guest) ?? false
         else { return nil }
         // A key keeps what it got for this guest, whatever address a new clone has meanwhile.
         let last = held ?? state.endedClaim(of: request.key, in: request.pool)
-        return last?.guest?.isNumberAndName(of: resident.guest) ?? false ? nil : resident
+        return last?.guest?.matchesVMIDAndName(of: existing.guest) ?? false ? nil : existing
     }
 
     /// The guest with the request's VMID, if it has an address in the request's network.
-    package func resident(numberedIn request: ClaimRequest) -> Resident? {
+    package func existingGuest(withVMIDOf request: ClaimRequest) -> AddressedGuest? {
         guard let entry = request.guest?.vmid.flatMap({ state.guest(numbered: $0) }),
             entry.goneAtSeconds == nil || entry.isMissing
         else { return nil }
-        return Resident(entry.guest, in: request.pool)
+        return AddressedGuest(entry.guest, in: request.pool)
     }
 
     /// The guest for which the request's key holds or held an address, if it is at that address.
-    package func resident(ofKeyIn request: ClaimRequest) -> Resident? {
+    package func existingGuest(forKeyOf request: ClaimRequest) -> AddressedGuest? {
         let held = state.claim(of: request.key, in: request.pool)
         guard let claim = held ?? state.endedClaim(of: request.key, in: request.pool) else {
             return nil
         }
         let own = guests(at: claim.scopedAddress).filter {
-            claim.guest?.matches($0) ?? (held != nil || $0.isCalled(claim.key.text))
+            claim.guest?.matches($0) ?? (held != nil || $0.isNamed(claim.key.text))
         }
-        return (own.first { rival(of: $0, claim.scopedAddress) == nil } ?? own.first)
-            .map { Resident(guest: $0, address: claim.address) }
+        return (own.first { competingUse(of: $0, claim.scopedAddress) == nil } ?? own.first)
+            .map { AddressedGuest(guest: $0, address: claim.address) }
     }
 
     /// Why a guest needs another address than the one it has: that one is somebody else's, as with
     /// a clone, or a DHCP server's. `nil` if it can keep it.
-    package func objection(toKeeping resident: Resident, in pool: ClaimPool) -> AddressUse? {
-        let address = ScopedAddress(resident.address, in: pool.routingDomain)
+    package func blockingUse(toKeeping existing: AddressedGuest, in pool: ClaimPool) -> AddressUse?
+    {
+        let address = ScopedAddress(existing.address, in: pool.routingDomain)
         // A running guest is not moved for an entry, which may be outdated.
         let other = conflict(at: address)?.other.flatMap {
-            $0.canBeReleased || resident.guest.runState != .running ? $0 : nil
+            $0.canBeReleased || existing.guest.runState != .running ? $0 : nil
         }
-        return rival(of: resident.guest, address) ?? other ?? dhcpRange(at: address)
+        return competingUse(of: existing.guest, address) ?? other ?? dhcpRange(at: address)
     }
 
     /// The DHCP range that an address lies in, as its use; `nil` if there is none.
@@ -69,15 +72,15 @@ extension AddressTable {
     }
 
     /// The guests of this name in a network, sorted by VMID.
-    package func residents(called name: String, in pool: ClaimPool) -> [Resident] {
+    package func existingGuests(named name: String, in pool: ClaimPool) -> [AddressedGuest] {
         (state.guestsByLabel[Guest.label(of: name)] ?? []).sorted().compactMap { id in
-            guard let entry = state.guests[id], entry.guest.isCalled(name), !entry.guest.isTemplate
+            guard let entry = state.guests[id], entry.guest.isNamed(name), !entry.guest.isTemplate
             else { return nil }
-            let isThere = entry.usedAddresses.contains { address in
+            let isInNetwork = entry.usedAddresses.contains { address in
                 address.routingDomain == pool.routingDomain && pool.subnet.contains(address.address)
-                    && state.guestAddresses.living[address].contains(id)
+                    && state.guestAddresses.existing[address].contains(id)
             }
-            return isThere ? Resident(entry.guest, in: pool) : nil
+            return isInNetwork ? AddressedGuest(entry.guest, in: pool) : nil
         }
     }
 
@@ -92,23 +95,23 @@ extension AddressTable {
 
     /// The guests that have an address, except templates. Includes those awaited after a restore.
     package func guests(at address: ScopedAddress) -> [Guest] {
-        (state.guestAddresses.living[address] + state.guestAddresses.missing[address])
+        (state.guestAddresses.existing[address] + state.guestAddresses.missing[address])
             .compactMap { state.guests[$0]?.guest }.filter { !$0.isTemplate }
     }
 
     /// The host or the other guest that holds an address, or has an equal right to it.
-    private func rival(of guest: Guest, _ address: ScopedAddress) -> AddressUse? {
+    private func competingUse(of guest: Guest, _ address: ScopedAddress) -> AddressUse? {
         let entry = entry(of: address)
         guard entry.holder?.guest != guest.id else { return nil }
         return ([entry.holder].compactMap(\.self) + entry.others).first { use in
             use.useKind == .host
                 || use.useKind == .guest && use.guest != guest.id
-                    && GuestUse(use, at: address, in: state)?.isRival ?? false
+                    && GuestUse(use, at: address, in: state)?.isExclusive ?? false
         }
     }
 }
 
-extension Resident {
+extension AddressedGuest {
     /// Takes the guest's main address in a network: one in use before one that is only configured,
     /// a configured one before others, then the lowest.
     fileprivate init?(_ guest: Guest, in pool: ClaimPool) {
@@ -132,7 +135,7 @@ extension Resident {
 
 extension ClaimedGuest {
     /// Whether the VMID is the guest's, and the name, if given, is too.
-    fileprivate func isNumberAndName(of guest: Guest) -> Bool {
-        vmid == guest.id.vmid && name.map(guest.isCalled) ?? true
+    fileprivate func matchesVMIDAndName(of guest: Guest) -> Bool {
+        vmid == guest.id.vmid && name.map(guest.isNamed) ?? true
     }
 }

@@ -8,12 +8,12 @@ extension AddressTable {
     package func leaseOutsideRanges(in pool: ClaimPool) -> (address: IPAddress, use: AddressUse)? {
         guard pool.subnet.network.isIPv4 else { return nil }
         let numbers = [
-            state.guestAddresses.living.numbers(in: pool.space),
+            state.guestAddresses.existing.numbers(in: pool.space),
             state.zones.provisioned.keyed.addresses.numbers(in: pool.space),
         ].flatMap { $0.runs(in: pool.subnet.numbers) }
-        let inner = state.innerNumbers(of: pool)
+        let nested = state.nestedNetworkRanges(of: pool)
         for number in numbers.joined(within: pool.subnet.numbers).joined()
-        where !inner.contains(where: { $0.contains(number) }) {
+        where !nested.contains(where: { $0.contains(number) }) {
             let address = ScopedAddress(pool.space.address(number), in: pool.routingDomain)
             guard hasLease(address) else { continue }
             let uses = uses(of: address)
@@ -34,7 +34,8 @@ extension AddressTable {
         case .claim(let claim):
             use.useKind == .claim
                 && state.guests(using: address).allSatisfy { id in
-                    let stamp = state.guests[id]?.addressStamps[state.published(address)]
+                    let stamp = state.guests[id]?.addressStamps[
+                        state.publishedAddress(for: address)]
                     return claim.grantedAtIndex + state.orderOffset < stamp?.order ?? .max
                 }
         case .host, .otherHostLink, .guest, .gateway, .record, .keyRecord, .nameServer, .device,
@@ -45,11 +46,11 @@ extension AddressTable {
 
     /// Whether a guest has the address by DHCP, or a DHCP server has written a record for it.
     private func hasLease(_ address: ScopedAddress) -> Bool {
-        let nics = state.guestAddresses.living[address].flatMap {
+        let nics = state.guestAddresses.existing[address].flatMap {
             state.guests[$0]?.guest.interfaces ?? []
         }
         let keyed = state.zones.provisioned.keyed
-        return nics.contains { $0.hasByDHCP(address.address) }
+        return nics.contains { $0.hasDHCPLease(address.address) }
             || keyed.addresses[address].contains { key in
                 keyed.byName[key.owner]?.contains(where: \.records.isLeaseMark) == true
             }
@@ -57,7 +58,7 @@ extension AddressTable {
 }
 
 extension GuestInterface {
-    fileprivate func hasByDHCP(_ address: IPAddress) -> Bool {
+    fileprivate func hasDHCPLease(_ address: IPAddress) -> Bool {
         // Of several addresses, one may be fixed inside the guest.
         isLeased(address) || lease(of: address) != nil
             || usesDHCP && sightings(of: .ipv4).map(\.address.address) == [address]

@@ -30,6 +30,6 @@ extension AddressTable {
             state.guests[id].map { $0.goneAtSeconds == nil || $0.isMissing } ?? false
         }
         if let mac = entry.mac { return state.guestsByMAC[mac]?.contains(where: exists) ?? false }
-        return entry.vmid.flatMap { state.idsByNumber[$0] }.map(exists) ?? false
+        return entry.vmid.flatMap { state.idsByVMID[$0] }.map(exists) ?? false
     }
 }

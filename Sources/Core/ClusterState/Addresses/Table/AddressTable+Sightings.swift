@@ -14,19 +14,19 @@ package struct Sighting: Sendable {
 extension AddressTable {
     /// The sightings at an address, one for each MAC address, the latest first.
     package func sightings(at address: ScopedAddress) -> [Sighting] {
-        let further = state.behindGuests.at(address).map {
+        let fromGuests = state.behindGuests.at(address).map {
             Sighting(device: $0, guests: guests(thatSent: $0))
         }
-        let others = state.devices.at(address)
+        let fromDevices = state.devices.at(address)
         guard state.rules.replay.keepsSightings else {
-            return further
-                + others.filter { $0.mac != further.first?.device.mac }
+            return fromGuests
+                + fromDevices.filter { $0.mac != fromGuests.first?.device.mac }
                 .map { Sighting(device: $0, guests: []) }
         }
         var macs: Set<MACAddress> = []
         return
-            (further
-            + others.map { Sighting(device: $0, guests: guests(with: $0.mac).map(\.guest)) })
+            (fromGuests
+            + fromDevices.map { Sighting(device: $0, guests: guests(with: $0.mac).map(\.guest)) })
             .sorted {
                 ($0.device.lastSeconds, $0.device.mac) > ($1.device.lastSeconds, $1.device.mac)
             }
@@ -53,13 +53,13 @@ extension AddressTable {
 
     /// The guests whose NIC was seen using the address for something else, such as a load balancer
     /// or an ipvlan container; the latest first.
-    package func guests(inFrontOf address: ScopedAddress) -> [Guest] {
-        sightings(at: address).flatMap(\.guests).filter { !yields($0) }
+    package func guests(forwardingFor address: ScopedAddress) -> [Guest] {
+        sightings(at: address).flatMap(\.guests).filter { !isTemplate($0) }
     }
 
     /// A sighting at a claim's address that is not that of the claim's own guest or NIC. Of those
     /// behind guests only the latest counts, since an address may move between them.
-    package func sighting(against claim: Claim) -> Device? {
+    package func sighting(conflictingWith claim: Claim) -> Device? {
         let all = sightings(at: claim.scopedAddress)
         return (all.filter(\.guests.isEmpty) + all.filter { !$0.guests.isEmpty }.prefix(1)).first {
             seen in
@@ -96,7 +96,7 @@ extension AddressTable {
 
     /// A use for each guest whose traffic shows the address although it is not the guest's own.
     private func heardUses(of address: ScopedAddress) -> [AddressUse] {
-        let holders = state.guestAddresses.living[address]
+        let holders = state.guestAddresses.existing[address]
         let ids = heardAddresses(of: address.address.family)[address]
         return ids.filter { !holders.contains($0) }.compactMap { id in
             state.guests[id]?.guest.interfaces.first { interface in

@@ -6,7 +6,7 @@ extension AddressTable {
     /// Every use of an address, in the order of their kinds.
     func uses(of address: ScopedAddress) -> [AddressUse] {
         let declared =
-            state.statedNetworks.index.containing(address)
+            state.configuredNetworks.index.containing(address)
             + state.sdn.networkIndex.containing(address)
         return Self.kinds.flatMap { uses($0, of: address, declared) }
     }
@@ -21,10 +21,12 @@ extension AddressTable {
     ) -> [AddressUse] {
         switch kind {
         case .host: state.hostAddresses[address].map { [AddressUse(kind, .host($0))] } ?? []
-        case .guest: guestUses(kind, of: address, in: state.guestAddresses.living)
+        case .guest: guestUses(kind, of: address, in: state.guestAddresses.existing)
         case .missingGuest: guestUses(kind, of: address, in: state.guestAddresses.missing)
         case .nextAddress:
-            state.guestAddresses.next[address].compactMap { nextUse(of: address, by: $0) }
+            state.guestAddresses.atNextStart[address].compactMap {
+                useAtNextStart(of: address, by: $0)
+            }
         case .destroyedGuest: guestUses(kind, of: address, in: state.guestAddresses.destroyed)
         case .reservation:
             state.reservationTable.reservations(of: address).map {
@@ -32,7 +34,7 @@ extension AddressTable {
             }
         case .claim: claimUses(kind, state.claimTable.claim(on: address))
         case .entry:
-            state.ownEntry(at: address).map {
+            state.manualEntry(at: address).map {
                 [AddressUse(kind, .entry($0), sinceSeconds: $0.sinceSeconds)]
             } ?? []
         case .endedClaim: claimUses(kind, state.endedClaims.claim(on: address))
@@ -55,7 +57,7 @@ extension AddressTable {
         claim.map { [AddressUse(kind, .claim($0), sinceSeconds: $0.grantedAtSeconds)] } ?? []
     }
 
-    private func nextUse(of address: ScopedAddress, by id: GuestID) -> AddressUse? {
+    private func useAtNextStart(of address: ScopedAddress, by id: GuestID) -> AddressUse? {
         guard let guest = state.guests[id]?.guest,
             let nic = guest.interfaces.first(where: { $0.nextAddresses.contains(address.address) })
         else { return nil }
@@ -78,21 +80,21 @@ extension AddressTable {
             guard let origin = found.map(\.origin).max() else { continue }
             return AddressUse(
                 kind, .guest(id, interface: interface.key, mac: interface.mac, origin: origin),
-                sinceSeconds: entry.addressStamps[state.published(address)]?.seconds)
+                sinceSeconds: entry.addressStamps[state.publishedAddress(for: address)]?.seconds)
         }
         return nil
     }
 
     /// The static and Foreman-provisioned records for an address, forward records before PTR.
     private func records(naming address: ScopedAddress) -> [AddressUse] {
-        let own = state.zones.statics.addresses[address].map { key in
+        let statics = state.zones.statics.addresses[address].map { key in
             (key, false, state.staticIndex.notes[StaticKey(key)]?.seconds)
         }
         let provisioned = state.zones.provisioned.addresses[address].map { key in
-            (key, true, state.provisionNotes[key]?.sinceSeconds)
+            (key, true, state.provisionMetadata[key]?.sinceSeconds)
         }
         // A forward record says more to people than a reverse one.
-        let all = own + provisioned
+        let all = statics + provisioned
         return (all.filter { $0.0.type != .ptr } + all.filter { $0.0.type == .ptr }).map {
             AddressUse(.record, .record($0, isProvisioned: $1), sinceSeconds: $2)
         }
@@ -114,10 +116,10 @@ extension AddressTable {
         of address: ScopedAddress, _ declared: [Network]
     ) -> AddressUse.GatewayEvidence? {
         if let network = declared.first(where: { $0.gateways.contains(address.address) }) {
-            return state.statedNetworks.index.containing(address).contains(network)
+            return state.configuredNetworks.index.containing(address).contains(network)
                 ? .declared : .sdn
         }
-        if let count = state.guestAddresses.gateways[address] { return .guests(count) }
+        if let count = state.guestAddresses.gatewayCounts[address] { return .guests(count) }
         guard address.routingDomain == .global else { return nil }
         return state.links.values.filter { $0.routers.contains(address.address) }.map(\.node).min()
             .map(AddressUse.GatewayEvidence.host)
@@ -134,15 +136,15 @@ extension AddressTable {
     /// The ranges of a network that claims avoid: DHCP and reserved ranges, and its network and
     /// broadcast addresses, which matter when it is nested in another network.
     func rangeUses(of network: Network) -> [(range: AddressRange, use: AddressUse)] {
-        let edges = network.isAmendment ? [] : edges(of: network.pool)
+        let boundaries = network.isAmendment ? [] : networkAndBroadcast(of: network.pool)
         let ranges: [(AddressRange, AddressUse.RangePurpose)] =
             network.dhcpRanges.map { ($0, .dhcp) } + network.reservedRanges.map { ($0, .reserved) }
-            + edges.map { (AddressRange($0), .edge(of: network.prefix)) }
+            + boundaries.map { (AddressRange($0), .edge(of: network.prefix)) }
         return ranges.map { ($0, AddressUse(.range, .range($0, $1))) }
     }
 
     /// The network and broadcast addresses of a subnet, as far as hosts cannot use them.
-    func edges(of pool: ClaimPool) -> [IPAddress] {
+    func networkAndBroadcast(of pool: ClaimPool) -> [IPAddress] {
         guard state.rules.replay.tiesClaimsToGuests else { return [] }
         let all = pool.subnet.numbers
         return [all.lowerBound, all.upperBound].filter { !pool.subnet.hostNumbers.contains($0) }

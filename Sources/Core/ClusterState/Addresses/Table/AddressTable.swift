@@ -18,26 +18,28 @@ package struct AddressTable {
         if uses.contains(where: { $0.useKind == .reservation }) {
             uses.removeAll { $0.useKind == .claim }
         }
-        let living = uses.filter { $0.useKind == .guest }
-        let owner = owner(of: address, among: living)
-        let place =
-            if uses.first?.useKind == .guest, !isDisplaced(owner, at: address) {
+        let guestUses = uses.filter { $0.useKind == .guest }
+        let owner = winningGuest(of: address, among: guestUses)
+        let holderIndex =
+            if uses.first?.useKind == .guest, !isClaimedForOtherMAC(owner, at: address) {
                 owner.flatMap(uses.firstIndex)
             } else {
                 uses.firstIndex { $0.useKind != .guest }
             }
-        let holder = place.map { uses.remove(at: $0) }
+        let holder = holderIndex.map { uses.remove(at: $0) }
         return AddressEntry(address: address, holder: holder, others: uses, isConflict: isConflict)
     }
 
     /// Whether nobody holds the address. It may still lie in a DHCP or reserved range, have been
     /// seen on the wire, or have had a former holder.
     package func isUnreserved(_ address: ScopedAddress) -> Bool {
-        uses(of: address).allSatisfy { !$0.useKind.countsAsUsed || $0.useKind.row.chosen == .optIn }
+        uses(of: address).allSatisfy {
+            !$0.useKind.countsAsUsed || $0.useKind.verdicts.automatic == .optIn
+        }
     }
 
     /// Whether the address is a guest's own, or on any link of a host.
-    package func isHostsOrGuests(_ address: ScopedAddress) -> Bool {
+    package func belongsToHostOrGuest(_ address: ScopedAddress) -> Bool {
         state.hostAddresses[address] != nil || state.furtherHostAddresses[address] != nil
             || !state.guests(using: address).isEmpty
     }
@@ -57,34 +59,34 @@ package struct AddressTable {
                 return !guest.interfaces.contains { $0.mac == device.mac }
             }
             return use.useKind.countsAsUsed && !use.beginsAtNextStart
-                && use.guest.flatMap { state.guests[$0]?.guest }.map(yields) != true
+                && use.guest.flatMap { state.guests[$0]?.guest }.map(isTemplate) != true
         }
     }
 
     /// Whether a guest keeps no address from another guest, since it is a template and never runs.
-    func yields(_ guest: Guest) -> Bool { guest.isTemplate }
+    func isTemplate(_ guest: Guest) -> Bool { guest.isTemplate }
 
     /// The living guest that answers at an address: its holder, else the first of those that
     /// contest it.
-    package func occupant(of address: ScopedAddress) -> AddressUse? {
+    package func answeringGuest(of address: ScopedAddress) -> AddressUse? {
         let entry = entry(of: address)
         let use = entry.holder ?? entry.others.first
         return use?.useKind == .guest ? use : nil
     }
 
     /// Whether the address is claimed or reserved for other MAC addresses than the guest's.
-    func isDisplaced(_ guest: AddressUse?, at address: ScopedAddress) -> Bool {
-        let kept = state.macAddresses(keeping: address)
-        guard let guest, !kept.isEmpty else { return false }
-        return !(guest.interface?.mac.map(kept.contains) ?? false)
+    func isClaimedForOtherMAC(_ guest: AddressUse?, at address: ScopedAddress) -> Bool {
+        let reservedMACs = state.macAddresses(reservedFor: address)
+        guard let guest, !reservedMACs.isEmpty else { return false }
+        return !(guest.interface?.mac.map(reservedMACs.contains) ?? false)
     }
 
     /// Of living guests, the one that gets the address. Those that have a name for it come first,
     /// so that a guest which is not published takes no record away.
-    func owner(of address: ScopedAddress, among uses: [AddressUse]) -> AddressUse? {
+    func winningGuest(of address: ScopedAddress, among uses: [AddressUse]) -> AddressUse? {
         guard uses.count > 1 else { return uses.first }
         let owner =
-            state.zones.namedOwner(of: state.published(address))
+            state.zones.namedOwner(of: state.publishedAddress(for: address))
             ?? AddressClaimant.owner(among: uses.compactMap { claimant($0, at: address) })
         return uses.first { $0.guest == owner }
     }
@@ -93,16 +95,17 @@ package struct AddressTable {
     private func claimant(_ use: AddressUse, at address: ScopedAddress) -> AddressClaimant? {
         guard let user = GuestUse(use, at: address, in: state) else { return nil }
         let entry = user.entry
-        let origins = user.found.map(\.origin)
+        let origins = user.observations.map(\.origin)
         let evidence = Publication.Evidence(
             mac: user.interface.mac, isRunning: entry.guest.runState == .running,
             isConfigured: origins.contains(where: \.isConfigured),
-            isPluggedIn: !user.interface.isLinkDown, isWeak: origins == [.heard] || !user.isRival,
+            isPluggedIn: !user.interface.isLinkDown,
+            isWeak: origins == [.heard] || !user.isExclusive,
             isLeased: user.isLeased, isAssigned: origins.contains(.assigned),
             hasUplink: user.interface.hasUplink)
         return AddressClaimant(
             entry.guest.id, evidence: evidence,
-            order: entry.addressStamps[state.published(address)]?.order ?? .max,
+            order: entry.addressStamps[state.publishedAddress(for: address)]?.order ?? .max,
             presence: entry.presence)
     }
 }
@@ -113,7 +116,7 @@ struct GuestUse {
     let entry: GuestEntry
     let interface: GuestInterface
     /// Each way in which the address was found on the interface.
-    let found: [GuestAddress]
+    let observations: [GuestAddress]
     private let address: IPAddress
 
     /// Returns `nil` unless the use is that of a known guest's NIC.
@@ -125,34 +128,34 @@ struct GuestUse {
         self.entry = entry
         self.interface = interface
         self.address = address.address
-        found = interface.addresses.filter { $0.address.address == address.address }
+        observations = interface.addresses.filter { $0.address.address == address.address }
     }
 
     var isRunning: Bool { entry.guest.runState == .running }
     var isLeased: Bool { interface.isLeased(address) }
     var isConfigured: Bool { interface.isConfigured(address) }
-    var isAssigned: Bool { found.contains { $0.origin == .assigned } }
+    var isAssigned: Bool { observations.contains { $0.origin == .assigned } }
 
     /// Whether the guest uses the address exclusively, so that it can conflict with others.
     /// Templates never run, NICs missing from the Proxmox configuration may be on internal
     /// networks, and a virtual router's address is meant to be shared.
-    var isRival: Bool {
+    var isExclusive: Bool {
         !entry.guest.isTemplate && !interface.isOtherNIC && !address.isLinkLocal
-            && found.contains { $0.deviceMAC == nil && !$0.isGivenUp }
+            && observations.contains { $0.deviceMAC == nil && !$0.isGivenUp }
     }
 
     /// Whether the guest is stopped and was only heard at the address, and the operator has set
     /// another as its own.
-    var isLeftBehind: Bool {
-        entry.guest.runState == .stopped && found.allSatisfy { $0.origin == .heard }
+    var isStale: Bool {
+        entry.guest.runState == .stopped && observations.allSatisfy { $0.origin == .heard }
             && interface.addresses(of: address.family).contains { $0.origin == .assigned }
     }
 
     /// Whether the guest is believed to answer at the address right now.
-    var isOnWire: Bool {
+    var isActive: Bool {
         let guest = entry.guest
         return isRunning && !interface.isLinkDown
-            && found.contains {
+            && observations.contains {
                 guest.hasInUse($0) || $0.origin == .heard
                     || $0.origin.isConfigured && !guest.hasBeenObserved
             }

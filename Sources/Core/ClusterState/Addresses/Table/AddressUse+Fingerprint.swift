@@ -5,7 +5,7 @@ extension AddressUse {
     /// Tells this use from others of its address, and stays the same while its user does. `nil`
     /// for a use that is in no reservation's way, and for a claim, which always is.
     var fingerprint: UInt64? {
-        useKind.row.byNumber == .yes ? nil : identity?.fingerprint
+        useKind.verdicts.explicit == .yes ? nil : identity?.fingerprint
     }
 
     /// Snapshots store the hashes of these texts, so they may never change.

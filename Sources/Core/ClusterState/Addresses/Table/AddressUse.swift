@@ -12,7 +12,7 @@ package struct AddressUse: Hashable, Sendable {
         case guest(GuestID, interface: String, mac: MACAddress?, origin: GuestAddress.Origin)
         case reservation(Reservation)
         case claim(Claim)
-        case entry(OwnEntry)
+        case entry(ManualEntry)
         case gateway(GatewayEvidence)
         case sdnEntry(SDNEntry)
         /// A record of the operator's, or one that Foreman made.
@@ -85,7 +85,7 @@ package struct AddressUse: Hashable, Sendable {
     }
 
     /// The operator's entry for the address; `nil` for other kinds of use.
-    package var entry: OwnEntry? {
+    package var entry: ManualEntry? {
         guard case .entry(let entry) = usedBy else { return nil }
         return entry
     }
@@ -108,7 +108,7 @@ package struct AddressUse: Hashable, Sendable {
     /// Whether this use keeps a guest from having the address at an IPAM server.
     ///
     /// - Parameter isDestroyed: what waits for the end of a grace time is in no claim's way.
-    func isRivalAtServers(of id: GuestID, isDestroyed: Bool) -> Bool {
+    func blocksAtIPAMServers(of id: GuestID, isDestroyed: Bool) -> Bool {
         guest.map { $0 != id } ?? (useKind == .host || canBeReleased && !isDestroyed)
     }
 }

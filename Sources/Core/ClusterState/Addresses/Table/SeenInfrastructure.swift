@@ -17,7 +17,7 @@ package struct SeenInfrastructure {
         furtherHostAddresses = PrefixIndex(
             state.furtherHostAddresses.keys.filter(isWanted), address: { $0 })
         gateways = PrefixIndex(
-            state.guestAddresses.gateways.keys.filter(isWanted) + routers, address: { $0 })
+            state.guestAddresses.gatewayCounts.keys.filter(isWanted) + routers, address: { $0 })
         pools = PrefixIndex(
             pools: state.networks.observedPools.lazy.filter { pool?.overlaps($0) ?? true })
     }

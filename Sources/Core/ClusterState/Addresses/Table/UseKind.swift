@@ -1,8 +1,8 @@
 /// The ways in which an address can be in use, in order of precedence: among the uses of one
-/// address, the earliest kind holds it. `row` says which applicants each kind blocks.
+/// address, the earliest kind holds it. `verdicts` says which applicants each kind blocks.
 ///
 /// A new kind needs a row here, its uses in `AddressTable+Uses.swift`, its numbers in
-/// `TakenNumbers.swift`, and a line in docs/reference/address-rules.md.
+/// `UnavailableAddresses.swift`, and a line in docs/reference/address-rules.md.
 enum UseKind: CaseIterable, Sendable {
     case host, guest, reservation, claim, entry, gateway, sdnEntry, record, nameServer
     case missingGuest, nextAddress, keyRecord, furtherHostAddress, device, behindGuest
@@ -11,7 +11,7 @@ enum UseKind: CaseIterable, Sendable {
     /// Whether an applicant may have an address that has such a use.
     enum Verdict: String {
         case no, yes
-        /// Only if the use is the applicant's own, see `Applicant.swift`.
+        /// Only if the use is the applicant's own, see `AddressRequester.swift`.
         case own
         /// As `own`, but others too when nothing else is left.
         case last
@@ -22,12 +22,12 @@ enum UseKind: CaseIterable, Sendable {
     }
 
     /// What the use means for each applicant.
-    struct Row {
+    struct Verdicts {
         let title: String
         /// The verdict for a claim whose address pipam or an IPAM server chooses.
-        let chosen: Verdict
+        let automatic: Verdict
         /// The verdict for a claim or reservation that names the address, or has had it.
-        let byNumber: Verdict
+        let explicit: Verdict
         /// The verdict when Foreman asks whether the address is free.
         let foreman: Verdict
         /// The verdict for a guest whose traffic shows the address.
@@ -36,12 +36,12 @@ enum UseKind: CaseIterable, Sendable {
         let entry: Verdict
 
         fileprivate init(
-            _ title: String, _ chosen: Verdict, _ byNumber: Verdict, _ foreman: Verdict,
+            _ title: String, _ automatic: Verdict, _ explicit: Verdict, _ foreman: Verdict,
             _ heard: Verdict, _ entry: Verdict
         ) {
             self.title = title
-            self.chosen = chosen
-            self.byNumber = byNumber
+            self.automatic = automatic
+            self.explicit = explicit
             self.foreman = foreman
             self.heard = heard
             self.entry = entry
@@ -49,32 +49,33 @@ enum UseKind: CaseIterable, Sendable {
     }
 
     /// For each kind of applicant, whether it may have an address that has this use.
-    var row: Row {
+    var verdicts: Verdicts {
         switch self {
-        case .host: Row("a host", .no, .no, .no, .no, .no)
-        case .guest: Row("a guest", .own, .own, .own, .own, .own)
-        case .reservation: Row("a reservation of Foreman's", .own, .own, .own, .own, .own)
-        case .claim: Row("a claim", .own, .own, .own, .own, .own)
-        case .entry: Row("an entry of yours", .own, .own, .own, .yes, .own)
-        case .gateway: Row("a gateway", .own, .own, .no, .own, .own)
-        case .sdnEntry: Row("an address in Proxmox's IPAM", .own, .own, .own, .own, .own)
-        case .record: Row("a record", .own, .own, .own, .yes, .own)
-        case .nameServer: Row("a name server", .own, .own, .no, .yes, .own)
+        case .host: Verdicts("a host", .no, .no, .no, .no, .no)
+        case .guest: Verdicts("a guest", .own, .own, .own, .own, .own)
+        case .reservation: Verdicts("a reservation of Foreman's", .own, .own, .own, .own, .own)
+        case .claim: Verdicts("a claim", .own, .own, .own, .own, .own)
+        case .entry: Verdicts("an entry of yours", .own, .own, .own, .yes, .own)
+        case .gateway: Verdicts("a gateway", .own, .own, .no, .own, .own)
+        case .sdnEntry: Verdicts("an address in Proxmox's IPAM", .own, .own, .own, .own, .own)
+        case .record: Verdicts("a record", .own, .own, .own, .yes, .own)
+        case .nameServer: Verdicts("a name server", .own, .own, .no, .yes, .own)
         case .missingGuest:
-            Row("a guest that is not back after a restore", .own, .own, .own, .yes, .own)
-        case .nextAddress: Row("a guest from its next start on", .own, .own, .own, .yes, .yes)
+            Verdicts("a guest that is not back after a restore", .own, .own, .own, .yes, .own)
+        case .nextAddress: Verdicts("a guest from its next start on", .own, .own, .own, .yes, .yes)
         case .keyRecord:
-            Row("a record that an update key has written", .own, .own, .own, .yes, .yes)
+            Verdicts("a record that an update key has written", .own, .own, .own, .yes, .yes)
         case .furtherHostAddress:
-            Row("a host's further address, as on a NIC for backups", .own, .own, .own, .yes, .yes)
-        case .device: Row("a device that was seen", .optIn, .ifSilent, .yes, .yes, .yes)
+            Verdicts(
+                "a host's further address, as on a NIC for backups", .own, .own, .own, .yes, .yes)
+        case .device: Verdicts("a device that was seen", .optIn, .ifSilent, .yes, .yes, .yes)
         case .behindGuest:
-            Row("a further address behind a guest's NIC", .optIn, .ifSilent, .yes, .yes, .yes)
-        case .destroyedGuest: Row("a destroyed guest", .last, .yes, .yes, .yes, .yes)
+            Verdicts("a further address behind a guest's NIC", .optIn, .ifSilent, .yes, .yes, .yes)
+        case .destroyedGuest: Verdicts("a destroyed guest", .last, .yes, .yes, .yes, .yes)
         case .range:
-            Row("a DHCP or reserved range, a broadcast address", .own, .own, .no, .yes, .own)
+            Verdicts("a DHCP or reserved range, a broadcast address", .own, .own, .no, .yes, .own)
         case .endedClaim:
-            Row(
+            Verdicts(
                 "a claim that has ended, or an entry that has moved away", .last, .yes, .yes, .yes,
                 .yes)
         }
@@ -87,8 +88,8 @@ enum UseKind: CaseIterable, Sendable {
 extension AddressTable {
     /// The rows of the matrix, as docs/reference/address-rules.md prints them.
     package static var printedRows: [String] {
-        UseKind.allCases.map(\.row).map { row in
-            let verdicts = [row.chosen, row.byNumber, row.foreman, row.heard, row.entry].map(
+        UseKind.allCases.map(\.verdicts).map { row in
+            let verdicts = [row.automatic, row.explicit, row.foreman, row.heard, row.entry].map(
                 \.rawValue)
             return "| " + ([row.title] + verdicts).joined(separator: " | ") + " |"
         }

@@ -136,15 +136,15 @@ extension Home {
             let heard = HeardAddress(
                 address.address, evidence: .traffic, sinceSeconds: pipam.hosts.now.seconds)
             let promised = Use.promised.union(Rack.edges.contains(number) ? [.range] : [])
-            let refusals: [(Applicant, Set<Use>)] = [
-                (.chosen(request), Use.taken.union(Use.doubtful)),
-                (.byNumber(request), Use.taken), (.foreman([]), Use.taken),
+            let refusals: [(AddressRequester, Set<Use>)] = [
+                (.automatic(request), Use.taken.union(Use.doubtful)),
+                (.explicit(request), Use.taken), (.foreman([]), Use.taken),
                 (.heard(heard, on: nic, of: guest), Use.firm.union([.gateway])),
-                (.entry(OwnEntry(address, mac: nic.mac), former: nil), promised),
+                (.entry(ManualEntry(address, mac: nic.mac), former: nil), promised),
                 (.assigned(to: guest), promised.union([.gateway, .nameServer])),
             ]
             for (applicant, obstacles) in refusals {
-                let objection = table.objection(to: address, for: applicant)
+                let objection = table.blockingUse(of: address, for: applicant)
                 try expect(
                     (objection == nil) == there.isDisjoint(with: obstacles),
                     "\(address) has the uses \(there), and \(objection?.phrase ?? "is free") for "

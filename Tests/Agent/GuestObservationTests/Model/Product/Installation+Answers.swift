@@ -75,14 +75,14 @@ extension Installation {
     var belongings: Notebook {
         var values: [String: [String]] = ["key": Array(state.updateKeys.keys)]
         for (key, set) in state.zones.statics.sets { values["\(key)"] = set.presentations }
-        for entry in state.ownEntries {
+        for entry in state.manualEntries {
             values["entry \(entry.address)"] = ["kept"] + entry.phrases
         }
         for (id, entry) in state.guests {
             values["guest \(id.vmid)"] =
                 entry.guest.overrides.phrases + (entry.hiding == nil ? [] : ["hidden"])
         }
-        for known in state.networks.stated() where known.command != nil {
+        for known in state.networks.configured() where known.command != nil {
             values["network \(known.handle)"] =
                 ["prefix \(known.network.prefix)"] + (known.domain.map { ["domain \($0)."] } ?? [])
         }

@@ -20,7 +20,7 @@ struct ListeningBridges {
         let state = hosts.state
         guard let mac = MACAddress(mac),
             let pool = pool
-                ?? state.networks.stated(around: ScopedAddress(address)).narrowest?.network.pool
+                ?? state.networks.configured(around: ScopedAddress(address)).narrowest?.network.pool
         else { return }
         uses.expire(atSeconds: now)
         uses.record(BridgeSighting(address, mac: mac, isReply: false), in: pool, atSeconds: now)
