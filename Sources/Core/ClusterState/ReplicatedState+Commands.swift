@@ -54,7 +54,7 @@ extension ReplicatedState {
             // pass, and whatever changes with it. The rest is still due, and follows with the next
             // command.
             if let end = nextZoneExpiry, end.seconds <= leaderClockSeconds {
-                expiredClaims = []
+                claimStore.lastExpired = []
                 expireDevices()
                 return expireZone(end.apex)
             }
@@ -103,7 +103,7 @@ extension ReplicatedState {
         case .requestJoin(let request): return apply(request)
         case .allowReplacement(let name): return allowReplacement(of: name)
         case .claim(let request): return apply(request)
-        case .settleClaim(let settlement): return apply(settlement)
+        case .settleClaim(let action): return claimStore.apply(action, claimContext)
         case .editRecords(let edit): return apply(edit, by: node)
         case .stageRecords(let number, let sets): return stage(sets, as: number)
         case .signZone(let order): return apply(order)
@@ -166,9 +166,7 @@ extension ReplicatedState {
     /// Removes what has expired, except zones.
     private mutating func removeExpired() {
         processDueGuests()
-        expiredClaims = claimTable.expire(atSeconds: leaderClockSeconds)
-        recordEnded(claims: expiredClaims)
-        endedReservations.expire(atSeconds: leaderClockSeconds)
+        claimStore.expire(bySeconds: leaderClockSeconds, claimContext)
         staticIndex.expire(atSeconds: leaderClockSeconds)
         expirePendingJoins()
         expireDevices()

@@ -11,8 +11,9 @@ extension ReplicatedState {
     /// Two versions of the program give the same digest only if they encode the same messages, as
     /// they do at one level.
     package var digest: Digest128 {
-        var octets = guestsDigest.octets + claimTable.digest.octets + staticIndex.digest.octets
-        octets += endedClaims.digest.octets
+        var octets =
+            guestsDigest.octets + claimStore.active.digest.octets + staticIndex.digest.octets
+        octets += claimStore.ended.digest.octets
         let records =
             headRecords + serialRecords + brakeRecords + formerProviderRecords
             + staticZoneRecords + stageRecords + signedZoneRecords + guestLedgerRecords

@@ -91,10 +91,8 @@ package struct ReplicatedState: Sendable {
     var formerIPAMLedgers: [String: IPAMLedger] = [:]
     /// The providers of a restored backup that have not been connected again. From level 9 on.
     package internal(set) var awaitedProviders: Set<String> = []
-    /// The addresses that keys have claimed.
-    var claimTable = ClaimTable()
-    /// The last claim on each address that has none now.
-    var endedClaims = ClaimTable()
+    /// The claims, reservations and allocations of addresses.
+    package internal(set) var claimStore = ClaimStore()
     /// The devices that are no guests.
     package internal(set) var devices = DeviceTable(of: .devices)
     /// The addresses that guests' MAC addresses use, besides the guests' own.
@@ -111,12 +109,6 @@ package struct ReplicatedState: Sendable {
     package internal(set) var orphanedAliases: [OrphanedAliases] = []
     /// The operator's recent changes, the latest last.
     package internal(set) var revisions: [Revision] = []
-    /// The addresses that are reserved for hosts.
-    var reservationTable = ReservationTable()
-    /// The reservations that their MAC addresses may still get back. From level 8 on.
-    var endedReservations = EndedReservations()
-    /// The addresses that IPAM servers make for claims.
-    var allocationTable = AllocationTable()
     /// Who asked for the records of provisioned hosts: one note for each such record set.
     var provisionMetadata: [RecordSetKey: ProvisionMetadata] = [:]
     /// The keys for dynamic updates, by name.
@@ -141,9 +133,6 @@ package struct ReplicatedState: Sendable {
 
     // The rest is derived, and not part of snapshots.
 
-    /// The claims that the last `advance` let expire.
-    package internal(set) var expiredClaims: [Claim] = []
-
     /// What the last command did if it was an `edit`, and how entries followed it.
     package internal(set) var lastSteps: [EditStep] = []
 
@@ -157,13 +146,7 @@ package struct ReplicatedState: Sendable {
     var hostAddresses: [ScopedAddress: String] = [:]
     /// The same for the hosts' other addresses, which only keep claims away.
     var furtherHostAddresses: [ScopedAddress: String] = [:]
-    /// The current or last guest with each VMID.
-    var idsByVMID: [UInt32: GuestID] = [:]
-    var guestsByMAC: [MACAddress: Set<GuestID>] = [:]
-    /// The guests, keyed by the `Guest.label(of:)` of their names in Proxmox.
-    package internal(set) var guestsByLabel: [String: Set<GuestID>] = [:]
-    /// For each address, the guests whose `GuestHistory` mentions it.
-    var guestsByFormerAddress: [ScopedAddress: Set<GuestID>] = [:]
+    package internal(set) var guestIndex = GuestIndex()
     /// When a guest has to be checked again though nothing is reported, in seconds since 1970.
     var dueSeconds: [GuestID: UInt64] = [:]
 
@@ -226,7 +209,7 @@ package struct ReplicatedState: Sendable {
     /// that wait to join do not count.
     package var nextDueSeconds: UInt64? {
         [
-            dueSeconds.values.min(), zones.nextDueSeconds, claimTable.nextExpirySeconds,
+            dueSeconds.values.min(), zones.nextDueSeconds, claimStore.active.nextExpirySeconds,
             staticIndex.nextExpirySeconds, nextZoneExpiry?.seconds,
         ]
         .compactMap(\.self).min()
@@ -234,7 +217,7 @@ package struct ReplicatedState: Sendable {
 
     /// The guest that has this VMID now, or had it last; `nil` if none is known.
     package func guest(numbered vmid: UInt32) -> GuestEntry? {
-        idsByVMID[vmid].flatMap { guests[$0] }
+        guestIndex.byVMID[vmid].flatMap { guests[$0] }
     }
 
     /// The guests that are due for another check by this time, sorted.

@@ -65,7 +65,7 @@ private struct Comparison {
     private static let states = StoredValues(
         ignored: [
             // What the last command did. The next one sets each before it reads it.
-            "expiredClaims", "lastSteps", "devices.changes", "behindGuests.changes",
+            "claimStore.lastExpired", "lastSteps", "devices.changes", "behindGuests.changes",
             "zones.origins", "zones.lastTouchedCount", "zones.index.visitCount",
             // Where to look for addresses; one that has none any more does no harm.
             "zones.index.routingDomains",

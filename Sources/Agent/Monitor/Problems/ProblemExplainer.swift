@@ -78,7 +78,7 @@ package struct ProblemExplainer {
     /// VMID.
     private func handle(of guest: Guest) -> String {
         guard let name = guest.name, HostLabel(name) != nil, UInt32(name) == nil,
-            state.guestsByLabel[name.asciiLowercased]?.count == 1
+            state.guestIndex.byLabel[name.asciiLowercased]?.count == 1
         else { return "\(guest.id.vmid)" }
         return name
     }

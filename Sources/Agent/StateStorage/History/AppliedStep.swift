@@ -63,7 +63,7 @@ package struct AppliedStep: Sendable {
         command = step.command
         outcome = step.outcome
         if context.settings != nil { settings = state.settings }
-        if case .advance = command.body { expiredClaims = state.expiredClaims }
+        if case .advance = command.body { expiredClaims = state.claimStore.lastExpired }
         switch command.body {
         case .advance, .reportDevices:
             devices = state.devices.changes.filter { !state.isGuestNIC($0.mac) }

@@ -44,7 +44,7 @@ extension ReplicatedState {
             }
             return DuplicateAddress(subject: .address(conflict.address), holders: holders)
         }
-        let macs = guestsByMAC.filter { $0.value.count > 1 }.sorted { $0.key < $1.key }
+        let macs = guestIndex.byMAC.filter { $0.value.count > 1 }.sorted { $0.key < $1.key }
         return macs.compactMap(duplicate) + addresses
     }
 

@@ -16,8 +16,8 @@ extension ReplicatedState {
     /// The MAC addresses that an address is claimed or reserved for, sorted. An offer is made
     /// before it is known which interface gets the address, and does not count.
     func macAddresses(reservedFor address: ScopedAddress) -> [MACAddress] {
-        guard let claim = claimTable.claim(on: address) else { return [] }
-        let reserved = reservationTable.reservations(of: address).filter { $0.key.mac != nil }
+        guard let claim = claimStore.active.claim(on: address) else { return [] }
+        let reserved = claimStore.reservations.at(address).filter { $0.key.mac != nil }
         let keys = reserved.map(\.key) + (claim.isOffer ? [] : [claim.key])
         return Set(keys.compactMap(\.mac) + reserved.flatMap(\.relatedMACs)).sorted()
     }
@@ -61,13 +61,13 @@ extension ReplicatedState {
     /// Brings up to date what follows from the addresses that a command has touched: claims that
     /// follow guests, the PTR records that are kept, and what IPAM servers show.
     mutating func processChangedAddresses() {
-        let changed = guestAddresses.changed.union(claimTable.changed)
+        let changed = guestAddresses.changed.union(claimStore.active.changed)
         defer { clearChangedAddresses() }
         guard rules.replay.sharesAddressTable else { return }
         for address in changed {
-            let claim = claimTable.claim(on: address)
+            let claim = claimStore.active.claim(on: address)
             if let claim, updatedForGuests(claim) != claim {
-                claimTable.put(updatedForGuests(claim))
+                claimStore.active.put(updatedForGuests(claim))
             }
             if let claim { endIfTakenFromMissingGuest(claim) }
             updateEndedClaim(on: address)
@@ -84,8 +84,8 @@ extension ReplicatedState {
     private mutating func clearChangedAddresses() {
         guestAddresses.changed = []
         guestAddresses.released = []
-        claimTable.changed = []
-        endedClaims.changed = []
+        claimStore.active.changed = []
+        claimStore.ended.changed = []
     }
 
     /// Rebuilds the derived address indexes after a snapshot was read, and clears change tracking.
@@ -98,7 +98,7 @@ extension ReplicatedState {
     /// Reserves the PTR record of every claimed address for the MAC addresses it is claimed for.
     mutating func reserveClaimedPTRRecords() {
         guard rules.replay.sharesAddressTable else { return }
-        for claim in claimTable.claims.values {
+        for claim in claimStore.active.claims.values {
             let address = claim.scopedAddress
             zones.keepPointer(of: address, for: macAddresses(reservedFor: address))
         }

@@ -55,17 +55,17 @@ extension ReplicatedState {
 
     /// The allocations for a key whose outcome is not known yet, sorted by number.
     package func pendingAllocations(of key: ClaimKey, in pool: ClaimPool) -> [Allocation] {
-        allocationTable.pending.sorted().compactMap { allocationTable[$0] }
+        claimStore.allocations.pending.sorted().compactMap { claimStore.allocations[$0] }
             .filter { $0.key == key && $0.pool == pool }
     }
 
     /// Everything that servers made or were asked for, sorted by number.
     package var allocations: [Allocation] {
-        allocationTable.allocations.sorted { $0.key < $1.key }.map(\.value)
+        claimStore.allocations.all.sorted { $0.key < $1.key }.map(\.value)
     }
 
     /// The allocation with this number in its mark.
-    package func allocation(_ number: UInt64) -> Allocation? { allocationTable[number] }
+    package func allocation(_ number: UInt64) -> Allocation? { claimStore.allocations[number] }
 
     /// Describes the address objects that IPAM servers were asked to create for allocations, in
     /// their order. An address may have passed to another claim since.
@@ -80,7 +80,9 @@ extension ReplicatedState {
     }
 
     private func claimedAddresses(for allocation: Allocation) -> ClaimedAddress {
-        let last = allocation.scopedAddress.flatMap { claim(on: $0) ?? endedClaims.claim(on: $0) }
+        let last = allocation.scopedAddress.flatMap {
+            claim(on: $0) ?? claimStore.ended.claim(on: $0)
+        }
         // A claim with an id can lose its guest.
         let isID = if case .id = allocation.key { true } else { false }
         return ClaimedAddress(
@@ -96,12 +98,14 @@ extension ReplicatedState {
 
     /// The numbers of an address's allocations whose removal the leader has begun.
     package func allocationsBeingRemoved(of address: ScopedAddress) -> Set<UInt64> {
-        allocationTable.numbers(of: address).filter { allocationTable[$0]?.isBeingRemoved ?? false }
+        claimStore.allocations.numbers(of: address).filter {
+            claimStore.allocations[$0]?.isBeingRemoved ?? false
+        }
     }
 
     /// The IPAM servers' allocations of an address, except those that are being removed.
     package func allocations(of address: ScopedAddress) -> [Allocation] {
-        allocationTable.numbers(of: address).compactMap { allocationTable[$0] }
+        claimStore.allocations.numbers(of: address).compactMap { claimStore.allocations[$0] }
             .filter { !$0.isBeingRemoved }
     }
 
@@ -110,7 +114,7 @@ extension ReplicatedState {
     ///
     /// - Parameter seconds: the time now.
     package func unclaimedAllocations(atSeconds seconds: UInt64, limit: Int) -> [Allocation] {
-        let unclaimed = allocationTable.allocations.values.filter { allocation in
+        let unclaimed = claimStore.allocations.all.values.filter { allocation in
             let age = max(seconds, allocation.sinceSeconds) - min(seconds, allocation.sinceSeconds)
             return allocation.isBeingRemoved
                 || !isClaimed(allocation)
@@ -147,62 +151,66 @@ extension ReplicatedState {
 extension ReplicatedState {
     mutating func apply(_ step: AllocationStep) -> Outcome {
         switch step {
-        case .begin(let allocation): return begin(allocation)
+        case .begin(let allocation):
+            let request = ClaimRequest(
+                pool: allocation.pool, key: allocation.key, strategy: .onlyHeld)
+            if let refusal = validationRefusal(of: request) { return .refused(refusal) }
+            return claimStore.allocations.begin(allocation)
         case .keep(let number, let made, let request):
-            guard var allocation = allocationTable[number], !allocation.isBeingRemoved,
+            guard var allocation = claimStore.allocations[number], !allocation.isBeingRemoved,
                 allocation.key == request.key, allocation.pool == request.pool,
                 made.object.utf8.count <= Allocation.objectLimitOctets
             else { return .refused(.allocationLost) }
             allocation.created = made
-            allocationTable.put(allocation)
+            claimStore.allocations.put(allocation)
             return apply(request)
         case .end(let numbers):
             for number in numbers {
-                guard var allocation = allocationTable[number], !isClaimed(allocation) else {
+                guard var allocation = claimStore.allocations[number], !isClaimed(allocation) else {
                     continue
                 }
                 allocation.isBeingRemoved = true
-                allocationTable.put(allocation)
+                claimStore.allocations.put(allocation)
             }
-        case .forget(let numbers):
-            for number in numbers {
-                guard let allocation = allocationTable[number] else { continue }
-                if allocation.isBeingRemoved || allocation.created == nil {
-                    allocationTable.remove(number)
-                }
-            }
+        case .forget(let numbers): claimStore.allocations.forget(numbers)
         }
-        return .done
-    }
-
-    private mutating func begin(_ allocation: Allocation) -> Outcome {
-        let request = ClaimRequest(
-            pool: allocation.pool, key: allocation.key, strategy: .onlyHeld)
-        if let refusal = validationRefusal(of: request) { return .refused(refusal) }
-        guard allocationTable.allocations.count < ClaimTable.limit else {
-            return .refused(.claimsFull(limit: ClaimTable.limit))
-        }
-        guard allocationTable[allocation.number] == nil else {
-            return .refused(.unusableClaim(.duplicateAllocation))
-        }
-        allocationTable.put(allocation)
         return .done
     }
 }
 
 /// Allocations by number and by address, and the numbers of those whose outcome is not known.
 struct AllocationTable: Sendable {
-    private(set) var allocations: [UInt64: Allocation] = [:]
+    private(set) var all: [UInt64: Allocation] = [:]
     private(set) var pending: Set<UInt64> = []
     private var numbersByAddress: [ScopedAddress: Set<UInt64>] = [:]
 
-    subscript(number: UInt64) -> Allocation? { allocations[number] }
+    subscript(number: UInt64) -> Allocation? { all[number] }
 
     func numbers(of address: ScopedAddress) -> Set<UInt64> { numbersByAddress[address] ?? [] }
 
+    /// Adds a new allocation, unless the table is full or has its number.
+    mutating func begin(_ allocation: Allocation) -> Outcome {
+        guard all.count < ClaimTable.limit else {
+            return .refused(.claimsFull(limit: ClaimTable.limit))
+        }
+        guard all[allocation.number] == nil else {
+            return .refused(.unusableClaim(.duplicateAllocation))
+        }
+        put(allocation)
+        return .done
+    }
+
+    /// Removes those of the allocations that are being removed at their server, or were never made.
+    mutating func forget(_ numbers: some Sequence<UInt64>) {
+        for number in numbers {
+            guard let allocation = all[number] else { continue }
+            if allocation.isBeingRemoved || allocation.created == nil { remove(number) }
+        }
+    }
+
     mutating func put(_ allocation: Allocation) {
         remove(allocation.number)
-        allocations[allocation.number] = allocation
+        all[allocation.number] = allocation
         if let address = allocation.scopedAddress {
             numbersByAddress[address, default: []].insert(allocation.number)
         } else {
@@ -211,7 +219,7 @@ struct AllocationTable: Sendable {
     }
 
     mutating func remove(_ number: UInt64) {
-        guard let former = allocations.removeValue(forKey: number) else { return }
+        guard let former = all.removeValue(forKey: number) else { return }
         pending.remove(number)
         guard let address = former.scopedAddress else { return }
         numbersByAddress[address]?.remove(number)

@@ -19,9 +19,9 @@ package struct ChosenAddresses: Hashable, Sendable {
             return preferred == first ? preferred : nil
         }
         let space = request.pool.space
-        let claimed = state.claimTable.numbers(in: space)
+        let claimed = state.claimStore.active.numbers(in: space)
         let taken = [
-            claimed, state.endedClaims.numbers(in: space), state.entries.numbers(in: space),
+            claimed, state.claimStore.ended.numbers(in: space), state.entries.numbers(in: space),
         ]
         if let address = Self.first(of: free, besides: taken).map(space.address) {
             return state.findAddresses(request, limit: 1, only: address).free.first?.first

@@ -126,7 +126,7 @@ extension ReplicatedState {
     /// if there is none.
     func guestsCurrentAddress(for request: ClaimRequest) -> IPAddress? {
         guard let mac = request.key.mac else { return nil }
-        let guests = (guestsByMAC[mac] ?? []).filter {
+        let guests = (guestIndex.byMAC[mac] ?? []).filter {
             !rules.replay.sharesAddressTable || self.guests[$0]?.goneAtSeconds == nil
         }
         let addresses = guests.sorted().flatMap { id in
@@ -194,7 +194,7 @@ extension ReplicatedState {
         let table = addressTable
         let ranges = searchRanges(for: request)
         let nested = nestedNetworkRanges(of: request.pool, choosingIn: ranges)
-        let ended = endedClaims.claims.values.filter { claim in
+        let ended = claimStore.ended.claims.values.filter { claim in
             claim.pool.space == request.pool.space && bounds.contains(claim.address.number)
                 && ranges.contains { $0.contains(claim.address.number) }
                 && !nested.contains { $0.contains(claim.address.number) }

@@ -3,31 +3,21 @@ package import Inventory
 // MARK: - Queries
 
 extension ReplicatedState {
+    /// What `claimStore` needs to know of the rest of the state.
+    var claimContext: ClaimStore.Context {
+        .init(rules: rules.replay, networks: settings.networks, index: index, seconds: clockSeconds)
+    }
+
     /// Every claim, in no particular order.
-    package var claims: some Collection<Claim> { claimTable.claims.values }
+    package var claims: some Collection<Claim> { claimStore.active.claims.values }
 
     /// The claim that a key holds in a pool, if any.
     package func claim(of key: ClaimKey, in pool: ClaimPool) -> Claim? {
-        claim(of: key, in: pool, among: claimTable)
-    }
-
-    /// Looks up a key's claim in a pool. Overlapping pools are searched too, so that a claim
-    /// survives a change of its network's prefix, unless both prefixes are declared as networks.
-    func claim(of key: ClaimKey, in pool: ClaimPool, among table: ClaimTable) -> Claim? {
-        if let claim = table.claims[ClaimTable.Slot(pool: pool, key: key)] { return claim }
-        guard rules.replay.tiesClaimsToGuests else { return nil }
-        let isDeclared = { (pool: ClaimPool) in settings.networks.contains { $0.pool == pool } }
-        return table.poolCounts.keys.filter(pool.overlaps).sorted()
-            .compactMap { table.claims[ClaimTable.Slot(pool: $0, key: key)] }
-            .first { claim in
-                pool.subnet.hostNumbers.contains(claim.address.number)
-                    && !(isDeclared(pool) && isDeclared(claim.pool))
-                    && reservations(of: claim.scopedAddress).isEmpty
-            }
+        claimStore.claim(of: key, in: pool, claimContext)
     }
 
     /// The claim on an address, if any.
-    package func claim(on address: ScopedAddress) -> Claim? { claimTable.claim(on: address) }
+    package func claim(on address: ScopedAddress) -> Claim? { claimStore.active.claim(on: address) }
 }
 
 // MARK: - Commands
@@ -38,7 +28,7 @@ extension ReplicatedState {
     mutating func apply(_ request: ClaimRequest) -> Outcome {
         if let refusal = validationRefusal(of: request) { return .refused(refusal) }
         let held = claim(of: request.key, in: request.pool)
-        if let refusal = held == nil ? quotaRefusal(for: request) : nil {
+        if let refusal = held == nil ? claimStore.quotaRefusal(for: request) : nil {
             return .refused(refusal)
         }
         if let held, request.isSatisfied(by: held.address) { return renew(held, by: request) }
@@ -48,29 +38,11 @@ extension ReplicatedState {
         switch chooseAddress(for: request) {
         case .failure(let refusal): return .refused(refusal)
         case .success(let address):
-            if let held { claimTable.remove(held.slot) }
-            return .claimed(grant(address, to: request))
+            if let held { claimStore.active.remove(held.slot) }
+            let claim = newClaim(on: address, for: request)
+            claimStore.grant(claim, claimContext)
+            return .claimed(claim)
         }
-    }
-
-    /// A refusal if the cluster or the user has reached its limit of claims; otherwise `nil`.
-    private func quotaRefusal(for request: ClaimRequest) -> Refusal? {
-        guard claimTable.claims.count < ClaimTable.limit else {
-            return .claimsFull(limit: ClaimTable.limit)
-        }
-        guard let user = request.user, (claimTable.userCounts[user] ?? 0) >= Claim.userLimit else {
-            return nil
-        }
-        return .claimsFull(limit: Claim.userLimit, user: user)
-    }
-
-    private mutating func grant(_ address: IPAddress, to request: ClaimRequest) -> Claim {
-        let claim = newClaim(on: address, for: request)
-        if let ended = endedClaim(of: request.key, in: request.pool) {
-            endedClaims.remove(ended.slot)
-        }
-        claimTable.put(claim)
-        return claim
     }
 
     /// The claim that granting the address would make.
@@ -102,8 +74,8 @@ extension ReplicatedState {
             renewed.followsGuest = held.followsGuest || request.followsGuest
         }
         renewed = updatedForGuests(renewed)
-        claimTable.remove(held.slot)
-        claimTable.put(renewed)
+        claimStore.active.remove(held.slot)
+        claimStore.active.put(renewed)
         return .claimed(renewed)
     }
 
@@ -147,29 +119,6 @@ extension ReplicatedState {
         let holders = addressTable.guests(at: address)
         guard let wanted else { return holders }
         return (holders + addressTable.guests(forwardingFor: address)).filter(wanted.matches)
-    }
-
-    /// Confirms or releases what a key holds.
-    mutating func apply(_ action: ClaimAction) -> Outcome {
-        guard var claim = claim(of: action.key, in: action.pool) else {
-            return releaseExpired(by: action) ? .done : .refused(.noClaim(.key(action.key)))
-        }
-        if let index = action.grantedAtIndex, index != claim.grantedAtIndex {
-            return .refused(.otherGrant(index: claim.grantedAtIndex))
-        }
-        switch action.action {
-        case .release, .withdraw:
-            claimTable.remove(claim.slot)
-            endReservations(of: claim)
-            var ended = claim
-            ended.isReleased = rules.replay.remembersReleases
-            if action.action == .release { recordEnded(claims: [ended]) }
-        case .confirm:
-            claim.expiresAtSeconds = nil
-            claim.followsGuest = false
-            claimTable.put(claim)
-        }
-        return .claimed(claim)
     }
 }
 

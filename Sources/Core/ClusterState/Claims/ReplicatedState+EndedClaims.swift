@@ -12,41 +12,17 @@ extension ReplicatedState {
     /// The last claim that a key had in a network, if it has ended and nobody has had its address
     /// since.
     package func endedClaim(of key: ClaimKey, in pool: ClaimPool) -> Claim? {
-        claim(of: key, in: pool, among: endedClaims)
+        claimStore.endedClaim(of: key, in: pool, claimContext)
     }
 
     /// The last claim on an address, if it has ended.
-    package func endedClaim(on address: ScopedAddress) -> Claim? { endedClaims.claim(on: address) }
+    package func endedClaim(on address: ScopedAddress) -> Claim? {
+        claimStore.ended.claim(on: address)
+    }
 
     /// Whether some addresses of the network are kept for keys that had them.
     package func hasEndedClaims(in pool: ClaimPool) -> Bool {
-        endedClaims.poolCounts.keys.contains(where: pool.overlaps)
-    }
-
-    /// Records ended claims, so that their keys can get the same addresses back. Skips offers,
-    /// since nobody has used their addresses.
-    mutating func recordEnded(claims: [Claim]) {
-        guard rules.replay.tiesClaimsToGuests else { return }
-        for var claim in claims where !claim.isOffer {
-            removeEndedClaim(on: claim.scopedAddress)
-            claim.expiresAtSeconds = min(claim.expiresAtSeconds ?? .max, clockSeconds)
-            endedClaims.put(claim)
-        }
-        while endedClaims.claims.count > Claim.endedLimit, let next = endedClaims.nextExpirySeconds
-        {
-            _ = endedClaims.expire(atSeconds: next)
-        }
-    }
-
-    /// Notes that the holder of an expired claim has released it. `false` if there is none.
-    mutating func releaseExpired(by action: ClaimAction) -> Bool {
-        guard rules.replay.remembersReleases, action.action == .release,
-            var ended = endedClaim(of: action.key, in: action.pool), !ended.isReleased,
-            (action.grantedAtIndex ?? ended.grantedAtIndex) == ended.grantedAtIndex
-        else { return false }
-        ended.isReleased = true
-        endedClaims.put(ended)
-        return true
+        claimStore.ended.poolCounts.keys.contains(where: pool.overlaps)
     }
 
     /// Ends a claim that follows a guest still awaited after a restore, once another running guest
@@ -57,22 +33,20 @@ extension ReplicatedState {
             let otherGuest = addressTable.unintendedGuest(at: claim),
             guests[otherGuest]?.guest.runState == .running
         else { return }
-        claimTable.remove(claim.slot)
-        recordEnded(claims: [claim])
-    }
-
-    private mutating func removeEndedClaim(on address: ScopedAddress) {
-        if let ended = endedClaims.claim(on: address) { endedClaims.remove(ended.slot) }
+        claimStore.active.remove(claim.slot)
+        claimStore.recordEnded([claim], claimContext)
     }
 
     /// Drops the ended claim on an address that is claimed again. If a guest at the address has
     /// changed instead, moves the claim's end time to now, so that the address is reused later.
     mutating func updateEndedClaim(on address: ScopedAddress) {
-        guard var ended = endedClaims.claim(on: address) else { return }
-        guard claimTable.claim(on: address) == nil else { return endedClaims.remove(ended.slot) }
+        guard var ended = claimStore.ended.claim(on: address) else { return }
+        guard claimStore.active.claim(on: address) == nil else {
+            return claimStore.ended.remove(ended.slot)
+        }
         guard guestAddresses.changed.contains(address) else { return }
         ended.expiresAtSeconds = clockSeconds
         ended.guest = rematched(ended.guest, at: address)
-        endedClaims.put(ended)
+        claimStore.ended.put(ended)
     }
 }

@@ -70,7 +70,7 @@ package struct PossibleDuplicateIP: Sendable {
         let scanned = state.addressTable.sightings(at: address).map(\.device.mac)
         let ids =
             state.guestAddresses.heardOrAnswered[address]
-            + scanned.flatMap { state.guestsByMAC[$0]?.sorted() ?? [] }
+            + scanned.flatMap { state.guestIndex.byMAC[$0]?.sorted() ?? [] }
         let running = ids.compactMap { state.guests[$0] }
             .filter { $0.goneAtSeconds == nil && $0.guest.runState == .running }
         return running.map(\.guest).flatMap { guest in

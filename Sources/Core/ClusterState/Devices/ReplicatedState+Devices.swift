@@ -64,12 +64,13 @@ extension ReplicatedState {
     /// Whether the MAC address belongs to a guest's NIC. A destroyed guest does not count, since it
     /// may have moved to a host without pipam.
     package func isGuestNIC(_ mac: MACAddress) -> Bool {
-        guestsByMAC[mac] != nil && (!rules.replay.probesDevices || destroyedSeconds(of: mac) == nil)
+        guestIndex.byMAC[mac] != nil
+            && (!rules.replay.probesDevices || destroyedSeconds(of: mac) == nil)
     }
 
     /// When the last guest with the MAC address was destroyed; `nil` if one lives or none is known.
     package func destroyedSeconds(of mac: MACAddress) -> UInt64? {
-        let goneTimes = (guestsByMAC[mac] ?? []).map { guests[$0]?.goneAtSeconds }
+        let goneTimes = (guestIndex.byMAC[mac] ?? []).map { guests[$0]?.goneAtSeconds }
         return goneTimes.contains(nil) ? nil : goneTimes.compactMap(\.self).max()
     }
 
@@ -175,7 +176,7 @@ extension ReplicatedState {
         let ended = [devices, behindGuests].map { $0.listings(endedBy: report) }
         devices.remove(ended[0])
         behindGuests.remove(ended[1])
-        claimTable.changed.formUnion(ended.joined().map(DeviceTable.address))
+        claimStore.active.changed.formUnion(ended.joined().map(DeviceTable.address))
     }
 
     /// Forgets the sightings that are too old, except those that a VM's port still lists.
@@ -187,8 +188,8 @@ extension ReplicatedState {
         let listed = rules.replay.keepsSightings ? guestAddresses.heardOrAnswered : AddressIndex()
         devices.expire(atSeconds: leaderClockSeconds, pools: dhcpRanges) { _, _ in false }
         behindGuests.expire(atSeconds: leaderClockSeconds, pools: dhcpRanges) {
-            [guestsByMAC] address, mac in
-            guestsByMAC[mac]?.isDisjoint(with: listed[address]) == false
+            [guestIndex] address, mac in
+            guestIndex.byMAC[mac]?.isDisjoint(with: listed[address]) == false
         }
         markChangedSightings()
     }
@@ -198,7 +199,7 @@ extension ReplicatedState {
         let fromGuest = behindGuests.listings(of: guest)
         let fromDevices = rules.replay.keepsSightings ? devices.listings(of: guest) : []
         guard !fromGuest.isEmpty || !fromDevices.isEmpty else { return }
-        claimTable.changed.formUnion((fromGuest + fromDevices).map(DeviceTable.address))
+        claimStore.active.changed.formUnion((fromGuest + fromDevices).map(DeviceTable.address))
         behindGuests.remove(
             fromGuest.filter { SightingClassifier(self).isOutdated($0.device, in: behindGuests) })
         devices.remove(
@@ -220,14 +221,14 @@ extension ReplicatedState {
         let reports = SightingClassifier(self).reportsBehind(guest: guest, after: former)
         for report in reports {
             behindGuests.record(report, rules, atSeconds: clockSeconds)
-            claimTable.changed.formUnion(behindGuests.changes.map(\.address))
+            claimStore.active.changed.formUnion(behindGuests.changes.map(\.address))
         }
     }
 
     /// Has claims follow the sightings that came or went.
     private mutating func markChangedSightings() {
         let changes = behindGuests.changes + (rules.replay.keepsSightings ? devices.changes : [])
-        claimTable.changed.formUnion(changes.map(\.address))
+        claimStore.active.changed.formUnion(changes.map(\.address))
     }
 }
 

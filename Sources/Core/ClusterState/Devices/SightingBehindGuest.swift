@@ -42,7 +42,7 @@ package struct SightingBehindGuest: Sendable {
     ) -> [SightingBehindGuest] {
         let tables = [state.behindGuests, state.devices]
         let vmids = tables.flatMap { table in
-            table.vmids + table.macs.flatMap { state.guestsByMAC[$0]?.map(\.vmid) ?? [] }
+            table.vmids + table.macs.flatMap { state.guestIndex.byMAC[$0]?.map(\.vmid) ?? [] }
         }
         return Set(vmids).sorted().compactMap { state.guest(numbered: $0) }
             .filter {

@@ -48,7 +48,7 @@ package struct SightingClassifier {
         else {
             return false
         }
-        let running = (state.guestsByMAC[mac] ?? []).compactMap { state.guests[$0]?.guest }
+        let running = (state.guestIndex.byMAC[mac] ?? []).compactMap { state.guests[$0]?.guest }
             .filter { $0.runState == .running }
         return running.flatMap(\.interfaces).contains { nic in
             nic.mac == mac

@@ -62,7 +62,7 @@ extension ReplicatedState {
     /// Removes the temporary claim that found the address for the edit's new entry.
     private mutating func removeTemporaryClaim(of edit: EntryEdit) {
         let claim = edit.changes.first?.new.flatMap { self.claim(on: $0.address) }
-        if let claim, claim.key == edit.claim { claimTable.remove(claim.slot) }
+        if let claim, claim.key == edit.claim { claimStore.active.remove(claim.slot) }
     }
 
     /// Applies validated edit steps and updates the zones, bypassing the mass-change brake.
@@ -85,9 +85,10 @@ extension ReplicatedState {
             guard let ended = endedClaim(on: address),
                 ended.key == VacatedAddress(address: address).key
             else { continue }
-            endedClaims.remove(ended.slot)
+            claimStore.ended.remove(ended.slot)
         }
-        recordEnded(claims: VacatedAddress.all(after: steps).compactMap { $0.endedClaim(in: self) })
+        claimStore.recordEnded(
+            VacatedAddress.all(after: steps).compactMap { $0.endedClaim(in: self) }, claimContext)
     }
 
     /// Applies edit steps to the state, without committing the zones.

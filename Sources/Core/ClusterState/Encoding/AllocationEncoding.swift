@@ -78,9 +78,9 @@ extension ReplicatedState {
     /// Loads an allocation from a snapshot.
     mutating func restore(_ message: MessageAllocation) throws(ClusterStateError) {
         let allocation = try Allocation(message)
-        guard allocationTable[allocation.number] == nil else {
+        guard claimStore.allocations[allocation.number] == nil else {
             throw .invalidValue(field: "snapshot.allocations")
         }
-        allocationTable.put(allocation)
+        claimStore.allocations.put(allocation)
     }
 }

@@ -126,8 +126,8 @@ extension ReplicatedState {
 
     /// The reservations and those that ended lately, for a snapshot.
     var reservationRecords: [SnapshotRecord] {
-        reservationTable.reservations.sorted { $0.key < $1.key }.map { .reservation($1.message) }
-            + endedReservations.all.map { .endedReservation($0.message) }
+        claimStore.reservations.all.sorted { $0.key < $1.key }.map { .reservation($1.message) }
+            + claimStore.endedReservations.all.map { .endedReservation($0.message) }
     }
 
     /// Loads a provisioned record set from a snapshot into `records`, which the zones get later.
@@ -150,9 +150,9 @@ extension ReplicatedState {
     /// Loads a reservation from a snapshot.
     mutating func restore(_ message: MessageReservation) throws(ClusterStateError) {
         let reservation = try Reservation(message)
-        guard reservationTable.reservations[reservation.slot] == nil else {
+        guard claimStore.reservations.all[reservation.slot] == nil else {
             throw .invalidValue(field: "snapshot.reservations")
         }
-        reservationTable.put(reservation)
+        claimStore.reservations.put(reservation)
     }
 }

@@ -14,7 +14,8 @@ extension ReplicatedState {
         let seen = entry.observedNetworks(under: settings.naming)
         for (address, network) in seen.sorted(by: { $0.key < $1.key })
         where entry.addressStamps[address] == nil {
-            let others = guestsByFormerAddress[address, default: []].subtracting([entry.guest.id])
+            let others = guestIndex.byFormerAddress[address, default: []]
+                .subtracting([entry.guest.id])
             let hasMoved = others.contains { other in
                 guests[other]?.history.floating[address] != nil
                     || hasReleased(address, in: network, other)

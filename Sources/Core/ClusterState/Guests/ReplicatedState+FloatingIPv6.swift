@@ -13,7 +13,8 @@ extension ReplicatedState {
         guard entry.guest.runState == .running else { return }
         for address in entry.hostRouteAddresses(under: settings.naming)
         where entry.addressStamps[address] == nil {
-            let others = guestsByFormerAddress[address, default: []].subtracting([entry.guest.id])
+            let others = guestIndex.byFormerAddress[address, default: []]
+                .subtracting([entry.guest.id])
             let hasMoved = others.contains { other in
                 guard let past = guests[other]?.history else { return false }
                 return past.floating[address] != nil
@@ -47,19 +48,6 @@ extension ReplicatedState {
                 entry.history.markFloating(of: address, atSeconds: clockSeconds)
                 deriveClaims(entry, atSeconds: clockSeconds)
             }
-        }
-    }
-
-    /// Updates `guestsByFormerAddress` after the past of a guest changed.
-    mutating func indexHistory(_ past: GuestHistory?, of id: GuestID, after former: GuestHistory?) {
-        for address in former?.rememberedAddresses ?? [] {
-            guestsByFormerAddress[address]?.remove(id)
-            if guestsByFormerAddress[address]?.isEmpty ?? false {
-                guestsByFormerAddress[address] = nil
-            }
-        }
-        for address in past?.rememberedAddresses ?? [] {
-            guestsByFormerAddress[address, default: []].insert(id)
         }
     }
 }

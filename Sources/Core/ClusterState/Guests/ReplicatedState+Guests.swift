@@ -55,7 +55,7 @@ extension ReplicatedState {
         if let former = before?.guest.id, former != id {
             remove(former)
         }
-        idsByVMID[id.vmid] = id
+        guestIndex.byVMID[id.vmid] = id
         var entry = guests[id] ?? GuestEntry(Guest(id: id, kind: report.guest.kind, node: ""))
         // The operator's overrides survive a restore, but are dropped if the guest was destroyed.
         let isRestored =
@@ -133,8 +133,8 @@ extension ReplicatedState {
         orphanAliases(of: id)
         setGuest(nil, as: id)
         dueSeconds[id] = nil
-        if idsByVMID[id.vmid] == id {
-            idsByVMID[id.vmid] = nil
+        if guestIndex.byVMID[id.vmid] == id {
+            guestIndex.byVMID[id.vmid] = nil
             mutes.end(of: id.vmid)
         }
         setClaims([], of: id)
@@ -229,9 +229,6 @@ extension ReplicatedState {
     /// Stores a guest, or removes it if `entry` is `nil`, and updates the indexes that contain it.
     private mutating func setGuest(_ entry: GuestEntry?, as id: GuestID) {
         let former = guests[id]
-        if former?.history != entry?.history {
-            indexHistory(entry?.history, of: id, after: former?.history)
-        }
         guests[id] = entry
         if former?.guest != entry?.guest || former?.goneAtSeconds != entry?.goneAtSeconds
             || former?.history.keptAtIPAM != entry?.history.keptAtIPAM
@@ -239,37 +236,18 @@ extension ReplicatedState {
             markPendingForIPAM([id])
         }
         guestAddresses.replace(former, with: entry, as: id)
-        if former?.guest.name != entry?.guest.name {
-            if let label = former?.guest.name.map(Guest.label) {
-                guestsByLabel[label]?.remove(id)
-                if guestsByLabel[label]?.isEmpty ?? false { guestsByLabel[label] = nil }
-            }
-            if let label = entry?.guest.name.map(Guest.label) {
-                guestsByLabel[label, default: []].insert(id)
-            }
-        }
+        guestIndex.replace(former, with: entry, as: id)
         let isBack =
             rules.replay.probesDevices && former?.goneAtSeconds != nil
             && entry?.goneAtSeconds == nil
-        if isBack || former?.guest.interfaces != entry?.guest.interfaces {
-            indexMACAddresses(of: entry, after: former, as: id)
+        if !rules.replay.keepsSightings,
+            isBack || former?.guest.interfaces != entry?.guest.interfaces
+        {
+            for mac in entry?.guest.interfaces.compactMap(\.mac) ?? [] { devices.remove(mac) }
         }
         guard let former else { return }
         removeOutdatedSightings(
             of: rules.replay.keepsSightings ? (entry ?? former).guest : former.guest)
-    }
-
-    private mutating func indexMACAddresses(
-        of entry: GuestEntry?, after former: GuestEntry?, as id: GuestID
-    ) {
-        for mac in former?.guest.interfaces.compactMap(\.mac) ?? [] {
-            guestsByMAC[mac]?.remove(id)
-            if guestsByMAC[mac]?.isEmpty ?? false { guestsByMAC[mac] = nil }
-        }
-        for mac in entry?.guest.interfaces.compactMap(\.mac) ?? [] {
-            guestsByMAC[mac, default: []].insert(id)
-            if !rules.replay.keepsSightings { devices.remove(mac) }
-        }
     }
 
     private mutating func scheduleRecheck(_ id: GuestID) {

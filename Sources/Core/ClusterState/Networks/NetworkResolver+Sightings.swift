@@ -24,7 +24,7 @@ extension NetworkResolver {
         let declared = (file.foreman + state.settings.networks).map(\.pool)
         let declaredIndex = PrefixIndex(pools: declared)
         // Claims that were made before a network's prefix changed keep the former one.
-        let claimed = state.claimTable.poolCounts.keys.filter {
+        let claimed = state.claimStore.active.poolCounts.keys.filter {
             declaredIndex.overlapping($0).isEmpty
         }
         let seen = Set(sightings.keys).union(declared + claimed + state.sdn.networks.map(\.pool))

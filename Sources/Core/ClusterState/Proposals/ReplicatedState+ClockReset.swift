@@ -36,9 +36,7 @@ extension ReplicatedState {
         clockSeconds = now
         leaderClockSeconds = now
         clampGuestTimestamps()
-        for claim in claimTable.claims.values where claim.grantedAtSeconds > now {
-            claimTable.put(claim.granted(atSeconds: now))
-        }
+        claimStore.turnClockBack(to: now)
         for (name, ledger) in providers {
             for zone in ledger.zones.keys {
                 providers[name]?.zones[zone]?.brakeWindow.turnClockBack(to: now)
@@ -51,7 +49,6 @@ extension ReplicatedState {
             $0.value.sinceSeconds <= now
         }
         stagedBackup = nil
-        endedReservations.turnClockBack(to: now)
         devices.turnClockBack(to: now)
         behindGuests.turnClockBack(to: now)
         zones.turnClockBack(to: now)
@@ -72,15 +69,5 @@ extension ReplicatedState {
             entry.history.turnClockBack(to: now, graceSeconds: settings.graceSeconds)
             deriveClaims(entry, atSeconds: now)
         }
-    }
-}
-
-extension Claim {
-    /// A copy of the claim with an earlier grant time and an unchanged lifetime.
-    fileprivate func granted(atSeconds seconds: UInt64) -> Claim {
-        var claim = self
-        claim.grantedAtSeconds = seconds
-        claim.expiresAtSeconds = expiresAtSeconds.map { $0 - min($0, grantedAtSeconds - seconds) }
-        return claim
     }
 }

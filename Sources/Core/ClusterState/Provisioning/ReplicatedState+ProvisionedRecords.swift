@@ -84,7 +84,7 @@ extension ReplicatedState {
             return false
         }
         let occupants = zones.occupants(of: key.owner, losingTo: key.type)
-        return !occupants.isEmpty && occupants.isSubset(of: guestsByMAC[mac] ?? [])
+        return !occupants.isEmpty && occupants.isSubset(of: guestIndex.byMAC[mac] ?? [])
     }
 
     private mutating func removeProvisioned(_ key: RecordSetKey) -> Outcome {
@@ -109,7 +109,7 @@ extension ReplicatedState {
         guard let address, key.type != .srv, key.type != .cname else { return nil }
         let reserved =
             rules.replay.sharesAddressTable ? reservations(of: ScopedAddress(address)) : []
-        return claimTable.claim(on: ScopedAddress(address))?.key.mac
+        return claimStore.active.claim(on: ScopedAddress(address))?.key.mac
             ?? reserved.lazy.compactMap(\.key.mac).first
     }
 }

@@ -4,16 +4,16 @@ package import Inventory
 
 extension ReplicatedState {
     /// Every reservation, in no particular order.
-    package var reservations: some Collection<Reservation> { reservationTable.reservations.values }
+    package var reservations: some Collection<Reservation> { claimStore.reservations.all.values }
 
     /// The reservation that a key has in a pool, if any.
     package func reservation(of key: ClaimKey, in pool: ClaimPool) -> Reservation? {
-        reservationTable.reservations[ClaimTable.Slot(pool: pool, key: key)]
+        claimStore.reservations.all[ClaimTable.Slot(pool: pool, key: key)]
     }
 
     /// The reservations of an address, sorted by key: interfaces of one host may share an address.
     package func reservations(of address: ScopedAddress) -> [Reservation] {
-        reservationTable.reservations(of: address)
+        claimStore.reservations.at(address)
     }
 
     /// The reservations that a request would remove. All are of one address.
@@ -32,8 +32,10 @@ extension ReplicatedState {
     package func endedReservation(
         renewedBy wanted: Reservation, atSeconds seconds: UInt64 = 0
     ) -> EndedReservation? {
-        wanted.key.mac.flatMap { endedReservations.last(of: $0, at: wanted.scopedAddress) }
-            .flatMap { $0.hasExpired(atSeconds: max(seconds, clockSeconds)) ? nil : $0 }
+        wanted.key.mac.flatMap {
+            claimStore.endedReservations.last(of: $0, at: wanted.scopedAddress)
+        }
+        .flatMap { $0.hasExpired(atSeconds: max(seconds, clockSeconds)) ? nil : $0 }
     }
 
     /// Whether the address was offered to a host that Foreman is making.
@@ -56,7 +58,7 @@ extension ReplicatedState {
         if let refusal = wanted.validationRefusal ?? validationRefusal(of: request) {
             return .refused(refusal)
         }
-        if let former = reservationTable.reservations[wanted.slot] {
+        if let former = claimStore.reservations.all[wanted.slot] {
             // A reservation under a token is refused the second time: the first may be somebody
             // else's.
             return wanted.key.mac != nil && former.hasSameValues(as: wanted)
@@ -68,18 +70,18 @@ extension ReplicatedState {
         }
         var stored = wanted
         stored.sinceSeconds = clockSeconds
-        reservationTable.put(stored)
-        claimTable.changed.insert(stored.scopedAddress)
+        claimStore.reservations.put(stored)
+        claimStore.active.changed.insert(stored.scopedAddress)
         assignMACToRecords(of: stored)
         return .done
     }
 
     /// Why an address cannot be reserved: another host has it, or there are too many reservations.
     private func conflictRefusal(for wanted: Reservation) -> Refusal? {
-        guard reservationTable.reservations.count < ClaimTable.limit else {
+        guard claimStore.reservations.all.count < ClaimTable.limit else {
             return .claimsFull(limit: ClaimTable.limit)
         }
-        let other = reservationTable.reservations(of: wanted.scopedAddress).first { other in
+        let other = claimStore.reservations.at(wanted.scopedAddress).first { other in
             guard let mac = wanted.key.mac else { return other.key.mac == nil }
             return other.key.mac.map { !wanted.relatedMACs.contains($0) && $0 != mac } ?? false
         }
@@ -90,31 +92,31 @@ extension ReplicatedState {
     private mutating func ensureClaim(
         _ wanted: Reservation, _ request: ClaimRequest, acceptsOffer: Bool
     ) -> Refusal? {
-        if let own = claimTable.claims[wanted.slot], own.address != wanted.address,
+        if let own = claimStore.active.claims[wanted.slot], own.address != wanted.address,
             own.expiresAtSeconds == nil
         {
             return .recordsExist(.key(own.key, at: own.address))
         }
-        let held = claimTable.claim(on: wanted.scopedAddress)
+        let held = claimStore.active.claim(on: wanted.scopedAddress)
         let offer = held.flatMap { isTransferableOffer($0, to: wanted) ? $0 : nil }
         if let offer {
-            claimTable.remove(offer.slot)
+            claimStore.active.remove(offer.slot)
         } else if var claim = held {
             guard belongsToHost(claim, wanted, acceptsOffer: acceptsOffer) else {
                 return .held(.claim(claim))
             }
             claim.expiresAtSeconds = nil
             claim.followsGuest = false
-            claimTable.put(claim)
+            claimStore.active.put(claim)
             return nil
         }
         if let refusal = refusal(of: wanted.address, for: request, reserving: wanted),
             !isRenewal(wanted, request)
         {
-            if let offer { claimTable.put(offer) }
+            if let offer { claimStore.active.put(offer) }
             return refusal
         }
-        claimTable.put(
+        claimStore.active.put(
             Claim(
                 pool: wanted.pool, key: wanted.key, address: wanted.address, grantedAtIndex: index,
                 grantedAtSeconds: clockSeconds, expiresAtSeconds: nil))
@@ -143,7 +145,7 @@ extension ReplicatedState {
         if claim.key == wanted.key, claim.pool == wanted.pool { return true }
         if let mac = claim.key.mac, wanted.relatedMACs.contains(mac) { return true }
         // `conflictRefusal` has checked that existing reservations are of the same host.
-        let isReserved = !reservationTable.reservations(of: wanted.scopedAddress).isEmpty
+        let isReserved = !claimStore.reservations.at(wanted.scopedAddress).isEmpty
         let isOffer =
             claim.expiresAtSeconds != nil && (claim.isOffer || !rules.replay.sharesAddressTable)
         return isReserved || acceptsOffer && isOffer
@@ -156,38 +158,11 @@ extension ReplicatedState {
         for reservation in ended {
             if let holders = end.outsideHolders {
                 let uses = addressTable.uses(of: reservation.scopedAddress)
-                endedReservations.add(reservation, uses: uses, holders, atSeconds: clockSeconds)
+                claimStore.endedReservations.add(
+                    reservation, uses: uses, holders, atSeconds: clockSeconds)
             }
-            reservationTable.remove(reservation.slot)
-            claimTable.changed.insert(reservation.scopedAddress)
-            transferOrRemoveClaim(on: reservation.scopedAddress)
+            claimStore.remove(reservation, claimContext)
         }
         return .done
-    }
-
-    /// Gives the claim on an address to one of its remaining reservations, or removes it.
-    private mutating func transferOrRemoveClaim(on address: ScopedAddress) {
-        guard let claim = claimTable.claim(on: address) else { return }
-        let remaining = reservationTable.reservations(of: address)
-        guard !remaining.contains(where: { $0.key == claim.key && $0.pool == claim.pool }) else {
-            return
-        }
-        claimTable.remove(claim.slot)
-        guard let successor = remaining.first else { return }
-        // A key holds one address of a pool. If this one holds another, a token holds the address.
-        let isFree = claimTable.claims[successor.slot] == nil
-        claimTable.put(
-            Claim(
-                pool: successor.pool,
-                key: isFree ? successor.key : .token("reserved \(successor.address)"),
-                address: successor.address, grantedAtIndex: index, grantedAtSeconds: clockSeconds,
-                expiresAtSeconds: nil))
-    }
-
-    /// Ends all reservations of an address whose claim was released.
-    mutating func endReservations(of claim: Claim) {
-        for reservation in reservationTable.reservations(of: claim.scopedAddress) {
-            reservationTable.remove(reservation.slot)
-        }
     }
 }

@@ -103,23 +103,23 @@ package struct ReservationRemoval: Hashable, Sendable {
 
 /// Reservations by pool and key, and by address.
 struct ReservationTable: Sendable {
-    private(set) var reservations: [ClaimTable.Slot: Reservation] = [:]
+    private(set) var all: [ClaimTable.Slot: Reservation] = [:]
     private var slotsByAddress: [ScopedAddress: [ClaimTable.Slot]] = [:]
 
     /// The reservations of an address, sorted by pool and key.
-    func reservations(of address: ScopedAddress) -> [Reservation] {
-        (slotsByAddress[address] ?? []).compactMap { reservations[$0] }
+    func at(_ address: ScopedAddress) -> [Reservation] {
+        (slotsByAddress[address] ?? []).compactMap { all[$0] }
     }
 
     mutating func put(_ reservation: Reservation) {
         remove(reservation.slot)
-        reservations[reservation.slot] = reservation
+        all[reservation.slot] = reservation
         slotsByAddress[reservation.scopedAddress, default: []].append(reservation.slot)
         slotsByAddress[reservation.scopedAddress]?.sort()
     }
 
     mutating func remove(_ slot: ClaimTable.Slot) {
-        guard let former = reservations.removeValue(forKey: slot) else { return }
+        guard let former = all.removeValue(forKey: slot) else { return }
         slotsByAddress[former.scopedAddress]?.removeAll { $0 == slot }
         if slotsByAddress[former.scopedAddress]?.isEmpty ?? false {
             slotsByAddress[former.scopedAddress] = nil

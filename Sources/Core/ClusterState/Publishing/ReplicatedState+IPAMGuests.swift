@@ -18,7 +18,7 @@ extension ReplicatedState {
             if entry.guest.isInTransition { request.unsettled.insert(id.vmid) }
         }
         request.claims = ClaimedAddresses(
-            claimedAddresses(for: Array(allocationTable.allocations.values)))
+            claimedAddresses(for: Array(claimStore.allocations.all.values)))
         if let history = ReverseNameHistory(self) {
             request.names = request.guests.mapValues { history.names(of: $0) }
         }

@@ -259,8 +259,7 @@ extension ReplicatedState {
     private mutating func carryOverAddresses(from running: ReplicatedState) {
         let staying = running.claims.filter { !running.isSupersededOffer($0, in: self) }
         for displaced in running.claimsDisplaced(in: self) {
-            claimTable.remove(displaced.slot)
-            endReservations(of: displaced)
+            claimStore.removeWithReservations(displaced)
         }
         // All are chosen before any is added, since their order differs from host to host.
         let kept = staying.filter { claim in
@@ -271,14 +270,17 @@ extension ReplicatedState {
             // An offer does not take back what was confirmed.
             return known.expiresAtSeconds != nil
         }
-        for claim in kept { claimTable.put(claim) }
-        let ended = running.endedClaims.claims.values.filter { claim(on: $0.scopedAddress) == nil }
-        recordEnded(claims: ended.sorted { $0.slot < $1.slot })
+        for claim in kept { claimStore.active.put(claim) }
+        let ended = running.claimStore.ended.claims.values.filter {
+            claim(on: $0.scopedAddress) == nil
+        }
+        claimStore.recordEnded(ended.sorted { $0.slot < $1.slot }, claimContext)
         for entry in running.entries.all.values { entries.put(entry, at: entry.address) }
-        for reservation in running.reservations { reservationTable.put(reservation) }
-        endedReservations = running.endedReservations
-        for allocation in running.allocations where allocationTable[allocation.number] == nil {
-            allocationTable.put(allocation)
+        for reservation in running.reservations { claimStore.reservations.put(reservation) }
+        claimStore.endedReservations = running.claimStore.endedReservations
+        for allocation in running.allocations where claimStore.allocations[allocation.number] == nil
+        {
+            claimStore.allocations.put(allocation)
         }
         for (key, note) in running.provisionMetadata.sorted(by: { $0.key < $1.key }) {
             provisionMetadata[key] = note

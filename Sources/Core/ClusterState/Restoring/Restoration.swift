@@ -42,16 +42,17 @@ extension ReplicatedState {
         where self.claim(of: claim.key, in: claim.pool) == nil
             && self.claim(on: claim.scopedAddress) == nil
         {
-            guard claimTable.claims.count < ClaimTable.limit else {
+            guard claimStore.active.claims.count < ClaimTable.limit else {
                 return (.refused(.claimsFull(limit: ClaimTable.limit)), [])
             }
-            claimTable.put(claim)
+            claimStore.active.put(claim)
         }
         // If the claim was not taken over and nobody else has the address, the object is removed at
         // its server later.
-        for allocation in restoration.allocations where allocationTable[allocation.number] == nil {
-            guard allocationTable.allocations.count < ClaimTable.limit else { break }
-            allocationTable.put(allocation)
+        for allocation in restoration.allocations
+        where claimStore.allocations[allocation.number] == nil {
+            guard claimStore.allocations.all.count < ClaimTable.limit else { break }
+            claimStore.allocations.put(allocation)
         }
         let committed = !restoration.claims.isEmpty ? commitZones() : []
         let changes = zones.goOn(above: restoration.serials, atSeconds: clockSeconds)

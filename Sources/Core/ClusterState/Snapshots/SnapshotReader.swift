@@ -123,7 +123,7 @@ extension SnapshotReader {
             serials[apex] = SerialNumber(zone.serial)
         case .guest(let message): try load(message)
         case .claim(let message): try state.restore(try Claim(message))
-        case .endedClaim(let message): state.endedClaims.put(try Claim(message))
+        case .endedClaim(let message): state.claimStore.ended.put(try Claim(message))
         case .brake(let brake):
             let apex = try FieldReading.name(brake.apex, "zone_brake.apex")
             brakes[apex] = try ZoneBrake(brake, apex: apex)
@@ -159,7 +159,8 @@ extension SnapshotReader {
         case .keyedSet(let message): try provisioned.keyed.restore(message)
         case .recentUpdate(let message): try state.restore(message)
         case .reservation(let message): try state.restore(message)
-        case .endedReservation(let message): state.endedReservations.append(try .init(message))
+        case .endedReservation(let message):
+            state.claimStore.endedReservations.append(try .init(message))
         case .allocation(let message): try state.restore(message)
         case .ownEntries(let message): try state.restore(message)
         case .revision(let message): try state.restore(message)
@@ -274,16 +275,17 @@ extension ReplicatedState {
 
     fileprivate mutating func restore(_ entry: GuestEntry) throws(ClusterStateError) {
         let id = entry.guest.id
-        guard guests[id] == nil, idsByVMID[id.vmid] == nil else {
+        guard guests[id] == nil, guestIndex.byVMID[id.vmid] == nil else {
             throw .invalidValue(field: "snapshot.guests")
         }
-        idsByVMID[id.vmid] = id
+        guestIndex.byVMID[id.vmid] = id
         deriveClaims(entry, atSeconds: entry.derivedAtSeconds, isRestored: true)
     }
 
     fileprivate mutating func restore(_ claim: Claim) throws(ClusterStateError) {
-        guard claimTable.claims[claim.slot] == nil, self.claim(on: claim.scopedAddress) == nil
+        guard claimStore.active.claims[claim.slot] == nil,
+            self.claim(on: claim.scopedAddress) == nil
         else { throw .invalidValue(field: "snapshot.claims") }
-        claimTable.put(claim)
+        claimStore.active.put(claim)
     }
 }

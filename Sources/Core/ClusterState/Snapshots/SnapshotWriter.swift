@@ -107,10 +107,10 @@ package struct SnapshotWriter: Sendable {
             let guests = state.guests
             return RecordSource(guests.keys.sorted()) { guests[$0].map { .guest($0.message) } }
         case .claims:
-            let claims = state.claimTable.claims
+            let claims = state.claimStore.active.claims
             return RecordSource(claims.keys.sorted()) { claims[$0].map { .claim($0.message) } }
         case .endedClaims:
-            let claims = state.endedClaims.claims
+            let claims = state.claimStore.ended.claims
             return RecordSource(claims.keys.sorted()) { claims[$0].map { .endedClaim($0.message) } }
         case .journal(let apex, let journal):
             return RecordSource(journal.steps.batches(of: Self.journalBatch, evenIfEmpty: true)) {

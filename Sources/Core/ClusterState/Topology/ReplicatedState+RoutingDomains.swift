@@ -37,7 +37,8 @@ extension ReplicatedState {
         let isDeclaredGlobal = configuredSettings.withAddedNetworksMerged.networks.contains {
             $0.pool == global
         }
-        return isDeclaredGlobal || claimTable.poolCounts[global] == nil && !hasGuests(in: global)
+        return isDeclaredGlobal
+            || claimStore.active.poolCounts[global] == nil && !hasGuests(in: global)
             ? network.pool : global
     }
 
@@ -83,29 +84,14 @@ extension ReplicatedState {
     /// Moves a pool's active and ended claims to another pool, along with Foreman's reservations.
     private mutating func moveClaims(from old: ClaimPool, to new: ClaimPool) {
         let others = Set((settings.networks + sdn.networks).map(\.pool))
-        let isAffected = { (claim: Claim) in
-            claim.pool.overlaps(old) && old.subnet.contains(claim.address)
-                && !others.contains(claim.pool)
-        }
-        for claim in claimTable.claims.values.filter(isAffected).sorted(by: { $0.slot < $1.slot }) {
-            guard claimTable.move(claim, to: new) else { continue }
-            for var reservation in reservations(of: claim.scopedAddress) {
-                reservationTable.remove(reservation.slot)
-                reservation.pool = new
-                reservationTable.put(reservation)
-            }
-        }
-        for claim in endedClaims.claims.values.filter(isAffected).sorted(by: { $0.slot < $1.slot })
-        {
-            endedClaims.move(claim, to: new)
-        }
+        claimStore.move(from: old, to: new, except: others)
     }
 
     /// Whether a new network should inherit the claims made for its prefix in the global routing
     /// domain before it was known.
     private func inheritsGlobalClaims(_ network: Network) -> Bool {
         let global = ClaimPool(network.prefix)
-        return network.pool != global && claimTable.poolCounts[global] != nil
+        return network.pool != global && claimStore.active.poolCounts[global] != nil
             && network.routingDomain == sdn.layout.routingDomain(of: network)
             && !hasGuests(in: global) && !configuredNetworks.mappedPools.contains(global)
             && (settings.networks + sdn.networks).allSatisfy {
@@ -118,19 +104,5 @@ extension Network {
     /// Whether both networks have the same name, or no name and the same bridges.
     fileprivate func isSame(as other: Network) -> Bool {
         name == other.name && (name != nil || bridges == other.bridges)
-    }
-}
-
-extension ClaimTable {
-    /// Moves a claim to another pool, unless its key or address already has a claim there. Returns
-    /// whether it has moved.
-    @discardableResult
-    fileprivate mutating func move(_ former: Claim, to pool: ClaimPool) -> Bool {
-        var moved = former
-        moved.pool = pool
-        guard claims[moved.slot] == nil, claim(on: moved.scopedAddress) == nil else { return false }
-        remove(former.slot)
-        put(moved)
-        return true
     }
 }

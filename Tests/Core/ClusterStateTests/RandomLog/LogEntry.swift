@@ -64,7 +64,9 @@ enum LogEntry {
             return .replaced(apex: apex, sets: sets.sorted { $0.key < $1.key })
         }
         effect.steps = state.lastSteps
-        if last.command.body == .advance { effect.expiredClaims = Set(state.expiredClaims) }
+        if last.command.body == .advance {
+            effect.expiredClaims = Set(state.claimStore.lastExpired)
+        }
         return effect
     }
 }

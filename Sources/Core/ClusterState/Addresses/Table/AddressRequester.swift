@@ -113,7 +113,7 @@ extension AddressTable {
         case .reservation: return true
         case .guest(let id, _, let mac, _) where use.beginsAtNextStart:
             guard let guest = state.guests[id]?.guest else { return true }
-            let ended = state.endedClaims.claim(on: address)
+            let ended = state.claimStore.ended.claim(on: address)
             return hasGuest || request.isFor(guest, mac: mac)
                 || ended?.key == request.key && ended?.isFor(guest, mac: mac) == true
         case .guest(let id, _, _, _):
@@ -132,7 +132,7 @@ extension AddressTable {
         case .entry(let entry):
             // A note on an address does not keep a rebuilt guest from it.
             return hasGuest || entry.mac != nil && entry.mac == request.key.mac
-                || entry.isNote && state.endedClaims.claim(on: address)?.key == request.key
+                || entry.isNote && state.claimStore.ended.claim(on: address)?.key == request.key
         // The address may have been claimed for that very link.
         case .otherHostLink: return hasGuest || uses.contains { $0.useKind == .claim }
         case .host, .gateway, .nameServer, .range: return hasGuest
@@ -151,7 +151,7 @@ extension AddressTable {
     /// Whether a guest at the address is the one that the request is for: either `takeoverVMID`
     /// names it, or the key's ended claim on the address was for it.
     func isForGuest(at address: ScopedAddress, _ request: ClaimRequest) -> Bool {
-        let ended = state.endedClaims.claim(on: address).flatMap { claim in
+        let ended = state.claimStore.ended.claim(on: address).flatMap { claim in
             claim.key == request.key ? claim.guest ?? ClaimedGuest(name: claim.key.text) : nil
         }
         let guestIDs = state.guests(using: address) + state.guestAddresses.missing[address]

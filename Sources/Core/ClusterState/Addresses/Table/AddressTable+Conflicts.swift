@@ -22,7 +22,7 @@ extension AddressTable {
 
     /// The conflicts at the addresses that meet a condition, sorted by address.
     package func conflicts(where isWanted: (ScopedAddress) -> Bool) -> [AddressUseConflict] {
-        let claimed = state.claimTable.claims.values.filter {
+        let claimed = state.claimStore.active.claims.values.filter {
             isWanted($0.scopedAddress) && unintendedGuest(at: $0) != nil
         }
         var addresses = Set(claimed.map(\.scopedAddress))

@@ -73,7 +73,7 @@ extension AddressTable {
 
     /// The guests of this name in a network, sorted by VMID.
     package func existingGuests(named name: String, in pool: ClaimPool) -> [AddressedGuest] {
-        (state.guestsByLabel[Guest.label(of: name)] ?? []).sorted().compactMap { id in
+        (state.guestIndex.byLabel[Guest.label(of: name)] ?? []).sorted().compactMap { id in
             guard let entry = state.guests[id], entry.guest.isNamed(name), !entry.guest.isTemplate
             else { return nil }
             let isInNetwork = entry.usedAddresses.contains { address in

@@ -29,7 +29,9 @@ extension AddressTable {
         let exists = { (id: GuestID) in
             state.guests[id].map { $0.goneAtSeconds == nil || $0.isMissing } ?? false
         }
-        if let mac = entry.mac { return state.guestsByMAC[mac]?.contains(where: exists) ?? false }
-        return entry.vmid.flatMap { state.idsByVMID[$0] }.map(exists) ?? false
+        if let mac = entry.mac {
+            return state.guestIndex.byMAC[mac]?.contains(where: exists) ?? false
+        }
+        return entry.vmid.flatMap { state.guestIndex.byVMID[$0] }.map(exists) ?? false
     }
 }

@@ -36,7 +36,7 @@ extension AddressTable {
 
     /// The guests with a MAC address, running ones first. Includes those awaited after a restore.
     package func guests(with mac: MACAddress) -> [GuestEntry] {
-        let all = (state.guestsByMAC[mac] ?? []).sorted().compactMap { state.guests[$0] }
+        let all = (state.guestIndex.byMAC[mac] ?? []).sorted().compactMap { state.guests[$0] }
             .filter { $0.goneAtSeconds == nil || $0.isMissing }
         return all.filter { $0.guest.runState == .running }
             + all.filter { $0.guest.runState != .running }

@@ -29,15 +29,15 @@ extension AddressTable {
             }
         case .destroyedGuest: guestUses(kind, of: address, in: state.guestAddresses.destroyed)
         case .reservation:
-            state.reservationTable.reservations(of: address).map {
+            state.claimStore.reservations.at(address).map {
                 AddressUse(kind, .reservation($0), sinceSeconds: $0.sinceSeconds)
             }
-        case .claim: claimUses(kind, state.claimTable.claim(on: address))
+        case .claim: claimUses(kind, state.claimStore.active.claim(on: address))
         case .entry:
             state.manualEntry(at: address).map {
                 [AddressUse(kind, .entry($0), sinceSeconds: $0.sinceSeconds)]
             } ?? []
-        case .endedClaim: claimUses(kind, state.endedClaims.claim(on: address))
+        case .endedClaim: claimUses(kind, state.claimStore.ended.claim(on: address))
         case .gateway:
             gatewayEvidence(of: address, declared).map { [AddressUse(kind, .gateway($0))] } ?? []
         case .sdnEntry: sdnEntries(of: address).map { AddressUse(kind, .sdnEntry($0)) }

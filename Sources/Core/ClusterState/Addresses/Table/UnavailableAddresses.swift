@@ -82,9 +82,9 @@ struct UnavailableAddresses {
         case .destroyedGuest: indexes.append(state.guestAddresses.destroyed.numbers(in: space))
         // A claim holds the address of each.
         case .reservation: break
-        case .claim: indexes.append(state.claimTable.numbers(in: space))
+        case .claim: indexes.append(state.claimStore.active.numbers(in: space))
         case .entry: indexes.append(state.entries.numbers(in: space))
-        case .endedClaim: indexes.append(state.endedClaims.numbers(in: space))
+        case .endedClaim: indexes.append(state.claimStore.ended.numbers(in: space))
         case .sdnEntry: indexes.append(table.sdnNumbers(in: pool))
         case .device: indexes.append(state.devices.numbers(in: space))
         case .behindGuest:

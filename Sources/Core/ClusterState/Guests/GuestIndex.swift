@@ -1,0 +1,44 @@
+package import Inventory
+import Records
+
+/// Finds guests by VMID, MAC address, name and former address. It is not part of snapshots.
+package struct GuestIndex: Sendable {
+    /// The current or last guest with each VMID.
+    var byVMID: [UInt32: GuestID] = [:]
+    private(set) var byMAC: [MACAddress: Set<GuestID>] = [:]
+    /// The guests, keyed by the `Guest.label(of:)` of their names in Proxmox.
+    package private(set) var byLabel: [String: Set<GuestID>] = [:]
+    /// For each address, the guests whose `GuestHistory` mentions it.
+    private(set) var byFormerAddress: [ScopedAddress: Set<GuestID>] = [:]
+
+    /// Updates all indexes but `byVMID` after a guest was added, changed or removed.
+    mutating func replace(_ former: GuestEntry?, with entry: GuestEntry?, as id: GuestID) {
+        if former?.history != entry?.history {
+            for address in former?.history.rememberedAddresses ?? [] {
+                byFormerAddress.remove(id, at: address)
+            }
+            for address in entry?.history.rememberedAddresses ?? [] {
+                byFormerAddress[address, default: []].insert(id)
+            }
+        }
+        if former?.guest.name != entry?.guest.name {
+            if let name = former?.guest.name { byLabel.remove(id, at: Guest.label(of: name)) }
+            if let name = entry?.guest.name {
+                byLabel[Guest.label(of: name), default: []].insert(id)
+            }
+        }
+        guard former?.guest.interfaces != entry?.guest.interfaces else { return }
+        for mac in former?.guest.interfaces.compactMap(\.mac) ?? [] { byMAC.remove(id, at: mac) }
+        for mac in entry?.guest.interfaces.compactMap(\.mac) ?? [] {
+            byMAC[mac, default: []].insert(id)
+        }
+    }
+}
+
+extension Dictionary where Value == Set<GuestID> {
+    /// Removes a guest from a key's set, and the key if its set is empty then.
+    fileprivate mutating func remove(_ id: GuestID, at key: Key) {
+        self[key]?.remove(id)
+        if self[key]?.isEmpty == true { self[key] = nil }
+    }
+}
