@@ -19,8 +19,7 @@ extension ReplicatedState {
             + staticZoneRecords + stageRecords + signedZoneRecords + guestLedgerRecords
         let provisioning = provisionedRecords + reservationRecords + allocationRecords + keyRecords
         let others = zoneChangeRecords + linkRecords + markRecords + backupPartRecords
-        let sightings = devices.records + behindGuests.records
-        for record in records + others + provisioning + sightings + editRecords {
+        for record in records + others + provisioning + deviceStore.records + editRecords {
             octets += Digest128(hashing: Wire.encode(record)).octets
         }
         for (name, ledger) in providers.sorted(by: { $0.key < $1.key }) {

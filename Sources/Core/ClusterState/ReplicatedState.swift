@@ -93,10 +93,8 @@ package struct ReplicatedState: Sendable {
     package internal(set) var awaitedProviders: Set<String> = []
     /// The claims, reservations and allocations of addresses.
     package internal(set) var claimStore = ClaimStore()
-    /// The devices that are no guests.
-    package internal(set) var devices = DeviceTable(of: .devices)
-    /// The addresses that guests' MAC addresses use, besides the guests' own.
-    package internal(set) var behindGuests = DeviceTable(of: .guests)
+    /// The devices that hosts have seen, and the addresses behind guests.
+    package internal(set) var deviceStore = DeviceStore()
     /// The operator's entries for addresses.
     var entries = EntryTable()
     /// The problems that the operator accepts.

@@ -39,7 +39,7 @@ import Testing
         return try ReplicatedState(anySnapshot: octets)
     }
 
-    private var addresses: [String] { state.devices.addresses.sorted().map { "\($0.address)" } }
+    private var addresses: [String] { state.deviceStore.devices.addresses.sorted().map { "\($0.address)" } }
 
     @Test mutating func aKnownDeviceIsNewsOnceADay() throws {
         let report = DeviceReport([try device(5, mac: 5)], in: pool)
@@ -66,11 +66,11 @@ import Testing
         try hear(Array(flood.prefix(100)))
         try hear(Array(flood.suffix(100)), after: 2)
         #expect(addresses == ["10.0.0.5"])
-        #expect(state.devices.overflows(atSeconds: Self.noon + 2).map(\.isFlooded) == [true])
+        #expect(state.deviceStore.devices.overflows(atSeconds: Self.noon + 2).map(\.isFlooded) == [true])
         #expect(!state.isChange(DeviceReport(flood, in: pool), atSeconds: Self.noon + 100))
         try hear([try device(6, mac: 6)], after: 100)
         #expect(addresses == ["10.0.0.5", "10.0.0.6"])
-        #expect(state.devices.overflows(atSeconds: Self.noon + 700).isEmpty)
+        #expect(state.deviceStore.devices.overflows(atSeconds: Self.noon + 700).isEmpty)
     }
 
     @Test(arguments: [(2, 0), (60, 1)] as [(UInt64, Int)])
@@ -91,9 +91,9 @@ import Testing
         try hear([try device(1, mac: 1)])
         for last in 10...40 { try hear([try device(last, mac: 1, isReply: true)]) }
         #expect(addresses == ["10.0.0.1"])
-        #expect(state.devices.overflows(atSeconds: Self.noon).map(\.proxies.count) == [1])
+        #expect(state.deviceStore.devices.overflows(atSeconds: Self.noon).map(\.proxies.count) == [1])
         try apply(.advance, after: Self.day)
-        #expect(state.devices.overflows(atSeconds: Self.noon + Self.day).isEmpty)
+        #expect(state.deviceStore.devices.overflows(atSeconds: Self.noon + Self.day).isEmpty)
     }
 
     @Test(arguments: [false, true])
@@ -103,7 +103,7 @@ import Testing
             try hear([try device(last, mac: 1, isReply: isReply)], after: seconds)
         }
         #expect(addresses.count == 30)
-        #expect(state.devices.overflows(atSeconds: state.clockSeconds).isEmpty)
+        #expect(state.deviceStore.devices.overflows(atSeconds: state.clockSeconds).isEmpty)
     }
 
     @Test(arguments: [4, 5] as [UInt32])
@@ -176,7 +176,7 @@ import Testing
         #expect([600, Self.day].map(conflicts) == [1, 0])
         try ask([], after: Self.day - 1)
         #expect(conflicts(after: Self.day - 1) == 0)
-        let seen = state.devices.at(ScopedAddress(both[0].address)).map(\.lastSeconds)
+        let seen = state.deviceStore.devices.at(ScopedAddress(both[0].address)).map(\.lastSeconds)
         #expect(seen == [Self.noon, Self.noon])
     }
 
@@ -210,7 +210,7 @@ import Testing
         let restored = try restored()
         #expect(restored.digest == state.digest && state.digest != before)
         let crowded = ScopedAddress(try #require(IPAddress("10.0.0.9")))
-        #expect(restored.devices.at(crowded) == state.devices.at(crowded))
-        #expect(state.devices.at(crowded).count == 4)
+        #expect(restored.deviceStore.devices.at(crowded) == state.deviceStore.devices.at(crowded))
+        #expect(state.deviceStore.devices.at(crowded).count == 4)
     }
 }

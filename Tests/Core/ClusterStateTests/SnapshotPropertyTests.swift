@@ -65,7 +65,7 @@ private struct Comparison {
     private static let states = StoredValues(
         ignored: [
             // What the last command did. The next one sets each before it reads it.
-            "claimStore.lastExpired", "lastSteps", "devices.changes", "behindGuests.changes",
+            "claimStore.lastExpired", "lastSteps", "deviceStore.devices.changes", "deviceStore.behindGuests.changes",
             "zones.origins", "zones.lastTouchedCount", "zones.index.visitCount",
             // Where to look for addresses; one that has none any more does no harm.
             "zones.index.routingDomains",
@@ -74,7 +74,7 @@ private struct Comparison {
         ],
         unordered: [
             "zones.index.claimants", "zones.index.places", "entries.addressesByName",
-            "devices.addressesByMAC", "behindGuests.addressesByMAC",
+            "deviceStore.devices.addressesByMAC", "deviceStore.behindGuests.addressesByMAC",
         ])
 
     /// The state after an entry. After a difference it is that of the whole log, so that later

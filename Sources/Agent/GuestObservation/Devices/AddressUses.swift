@@ -91,7 +91,7 @@ struct AddressUses: Sendable {
                 if found.device.conflict != nil, !DeviceAsker.all(for: address, in: state).isEmpty {
                     found.device.conflict = nil
                 }
-                let isChange = state.devices.isChange(found.device, in: found.pool, atSeconds: now)
+                let isChange = state.deviceStore.devices.isChange(found.device, in: found.pool, atSeconds: now)
                 guard let isChange else { return isFresh ? found : nil }
                 return isChange && (isFresh || found.device.conflict != nil) ? found : nil
             }
@@ -137,7 +137,7 @@ struct AddressUses: Sendable {
             return heard
         }
         // Only a guest's own host can tell that a frame did not come from the recorded port.
-        let table = owners.isEmpty ? state.devices : state.behindGuests
+        let table = owners.isEmpty ? state.deviceStore.devices : state.deviceStore.behindGuests
         guard let known = table.at(address).first(where: { $0.mac == mac })?.port,
             let guest = state.guest(numbered: known.vmid)?.guest
         else { return nil }
@@ -164,7 +164,7 @@ struct AddressUses: Sendable {
                 return finding(of: answer.mac, at: address, holder, state, now)
             }
             // Only that host can tell a device from its own NICs.
-            let isKnown = state.devices.at(address).contains { $0.mac == answer.mac }
+            let isKnown = state.deviceStore.devices.at(address).contains { $0.mac == answer.mac }
             return isKnown ? finding(of: answer.mac, at: address, nil, state, now) : nil
         }
     }

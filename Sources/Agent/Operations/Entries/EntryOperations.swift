@@ -68,7 +68,7 @@ struct EntryOperations: Sendable {
         let found = await store.read { state -> (ClaimPool, MACAddress?)? in
             let address = state.scoped(number, in: domain)
             guard let entry = state.addressTable.entry(of: address).holder?.entry,
-                state.devices.at(address).isEmpty
+                state.deviceStore.devices.at(address).isEmpty
             else { return nil }
             if let given = InterfaceAddress(request.address)?.network {
                 return (ClaimPool(given, in: address.routingDomain), entry.mac)
@@ -96,7 +96,7 @@ struct EntryOperations: Sendable {
             ? state.manualEntry(at: address) : state.editableEntry(at: address, becoming: wanted)
         var start = former ?? ManualEntry(address)
         if state.guests(using: address).isEmpty, state.claim(on: address) == nil {
-            start.mac = start.mac ?? state.devices.at(address).first?.mac
+            start.mac = start.mac ?? state.deviceStore.devices.at(address).first?.mac
         }
         let new = try state.entry(start, changedBy: request)
         if let former, !former.isKept(in: new) {

@@ -264,7 +264,7 @@ private struct Search {
                 ScopedAddress(reservation.address)
             )
         }
-        for table in [state.devices, state.behindGuests] {
+        for table in [state.deviceStore.devices, state.deviceStore.behindGuests] {
             found += table.addresses { pattern.match($0) == .whole }.map { (.holder, $0) }
             found += table.addresses { pattern.match($0) == .part }.map { (.part, $0) }
         }
@@ -287,8 +287,8 @@ private struct Search {
     }
 
     private var devicesByHints: [(SearchPattern.Match?, ScopedAddress)] {
-        state.devices.addresses { _ in true }.flatMap { address in
-            state.devices.at(address).map { (matchHints(of: $0.mac, at: address), address) }
+        state.deviceStore.devices.addresses { _ in true }.flatMap { address in
+            state.deviceStore.devices.at(address).map { (matchHints(of: $0.mac, at: address), address) }
         }
     }
 

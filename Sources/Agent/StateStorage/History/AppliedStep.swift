@@ -66,7 +66,7 @@ package struct AppliedStep: Sendable {
         if case .advance = command.body { expiredClaims = state.claimStore.lastExpired }
         switch command.body {
         case .advance, .reportDevices:
-            devices = state.devices.changes.filter { !state.isGuestNIC($0.mac) }
+            devices = state.deviceStore.devices.changes.filter { !state.isGuestNIC($0.mac) }
         default: break
         }
         editSteps = state.lastSteps

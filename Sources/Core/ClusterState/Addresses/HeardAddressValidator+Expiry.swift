@@ -107,10 +107,10 @@ extension HeardAddressValidator {
     /// Returns a device that was seen at an address after the guest stopped. Proxy ARP replies are
     /// ignored.
     package func device(at address: ScopedAddress, afterStopOf guest: Guest) -> Device? {
-        state.devices.at(address).first { device in
+        state.deviceStore.devices.at(address).first { device in
             device.lastSeconds >= (guest.stoppedAtSeconds ?? .max)
                 && !state.isGuestMAC(device.mac, at: address)
-                && (!device.isReply || !state.devices.hasOtherAddress(device.mac, than: address))
+                && (!device.isReply || !state.deviceStore.devices.hasOtherAddress(device.mac, than: address))
         }
     }
 

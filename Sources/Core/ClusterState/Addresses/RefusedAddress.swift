@@ -71,7 +71,7 @@ extension HeardAddressValidator {
 
     /// The addresses that a NIC has only replied for, on its port or to a scan.
     package func replyOnlyAddresses(on interface: GuestInterface) -> [HeardAddress] {
-        let table = state.behindGuests
+        let table = state.deviceStore.behindGuests
         let scanned = Set(interface.mac.map(table.addresses(of:)) ?? []).sorted().flatMap(table.at)
             .filter { device in
                 device.mac == interface.mac && device.isReply

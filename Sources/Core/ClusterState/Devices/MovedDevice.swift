@@ -21,30 +21,30 @@ package struct MovedDevice: Sendable {
 
     private init?(_ stored: ManualEntry, in state: ReplicatedState) {
         guard let mac = stored.mac, !state.isGuestNIC(mac),
-            state.devices.hasOtherAddress(mac, than: stored.address),
+            state.deviceStore.devices.hasOtherAddress(mac, than: stored.address),
             let entry = state.manualEntry(at: stored.address), entry.name != nil
         else { return nil }
-        let atEntry = state.devices.at(entry.address)
+        let atEntry = state.deviceStore.devices.at(entry.address)
         let oldSighting = atEntry.first { $0.mac == mac }
         let last = oldSighting?.lastSeconds ?? 0
         let successor = atEntry.first { $0.mac != mac && $0.lastSeconds >= last }
-        let otherAddresses = state.devices.addresses(of: mac).filter { other in
+        let otherAddresses = state.deviceStore.devices.addresses(of: mac).filter { other in
             AddressSpace(other) == AddressSpace(entry.address)
                 && state.entries.all[other]?.mac != mac
                 // A router has one MAC address in many networks.
-                && (successor != nil || state.devices.shareNetwork(other, entry.address))
+                && (successor != nil || state.deviceStore.devices.shareNetwork(other, entry.address))
         }
-        let latest = otherAddresses.flatMap(state.devices.at).filter { $0.mac == mac }
+        let latest = otherAddresses.flatMap(state.deviceStore.devices.at).filter { $0.mac == mac }
             .max { ($0.lastSeconds, $0.address) < ($1.lastSeconds, $1.address) }
         guard let latest,
             Self.hasReplaced(latest, than: oldSighting)
                 || successor != nil && latest.lastSeconds >= last
         else { return nil }
         // A Wi-Fi repeater goes on with its other clients' addresses while one is switched off.
-        let isShared = state.devices.addresses(of: mac).contains { third in
+        let isShared = state.deviceStore.devices.addresses(of: mac).contains { third in
             third != entry.address && third.address != latest.address
-                && state.devices.shareNetwork(third, entry.address)
-                && state.devices.at(third).contains {
+                && state.deviceStore.devices.shareNetwork(third, entry.address)
+                && state.deviceStore.devices.at(third).contains {
                     $0.mac == mac && $0.lastSeconds.adding(Self.absenceSeconds) > latest.lastSeconds
                         && ($0.overlaps(latest) || oldSighting?.overlaps($0) == true)
                 }

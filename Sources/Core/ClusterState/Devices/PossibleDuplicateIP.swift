@@ -35,7 +35,7 @@ package struct PossibleDuplicateIP: Sendable {
         guard state.hostAddresses[address] == nil,
             holder != nil || !state.guests(using: address).contains(where: isRunning)
         else { return nil }
-        let listings = state.devices.listings(at: address).filter {
+        let listings = state.deviceStore.devices.listings(at: address).filter {
             !state.isGuestMAC($0.device.mac, at: address)
                 && !state.mayBeProxy($0.device, at: address)
         }
@@ -50,7 +50,7 @@ package struct PossibleDuplicateIP: Sendable {
         guard distinct.count > 1, !listings.isEmpty else { return nil }
         let askers = DeviceAsker.all(for: address, in: state)
         claimants = distinct.map { claimant in
-            let otherAddresses = state.devices.addresses(of: claimant.mac).filter { other in
+            let otherAddresses = state.deviceStore.devices.addresses(of: claimant.mac).filter { other in
                 other != address && askers.values.allSatisfy { $0.reaches(other) }
             }
             return Claimant(

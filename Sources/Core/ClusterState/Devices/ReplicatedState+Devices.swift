@@ -33,15 +33,13 @@ extension ReplicatedState {
     /// Whether the report would change something.
     package func isChange(_ report: DeviceReport, atSeconds now: UInt64) -> Bool {
         let now = max(now, clockSeconds)
-        let parts = SightingClassifier(self).split(report: report, atSeconds: now)
-        return devices.isChange(parts.devices, rules, atSeconds: now)
-            || behindGuests.isChange(parts.behindGuests, rules, atSeconds: now)
-            || [devices, behindGuests].contains { !$0.listings(endedBy: report).isEmpty }
+        let split = SightingClassifier(self).split(report: report, atSeconds: now)
+        return deviceStore.isChange(split, rules, atSeconds: now)
     }
 
     /// The networks in which not all devices, or addresses behind guests, are recorded; sorted.
     package func deviceOverflows(atSeconds now: UInt64) -> [DeviceTable.Overflow] {
-        let all = devices.overflows(atSeconds: now) + behindGuests.overflows(atSeconds: now)
+        let all = deviceStore.devices.overflows(atSeconds: now) + deviceStore.behindGuests.overflows(atSeconds: now)
         return Dictionary(grouping: all, by: \.pool).map { pool, both in
             DeviceTable.Overflow(
                 pool: pool, isFlooded: both.contains(where: \.isFlooded),
@@ -77,8 +75,8 @@ extension ReplicatedState {
     /// Whether a device has only replied for an address and is at others too, as with proxy ARP. A
     /// router is no proxy for being the gateway of several networks.
     package func mayBeProxy(_ device: Device, at address: ScopedAddress) -> Bool {
-        device.isReply && devices.hasOtherAddress(device.mac, than: address)
-            && !devices.addresses(of: device.mac).allSatisfy {
+        device.isReply && deviceStore.devices.hasOtherAddress(device.mac, than: address)
+            && !deviceStore.devices.addresses(of: device.mac).allSatisfy {
                 addressTable.uses(of: $0).contains(where: \.isGateway)
             }
     }
@@ -111,7 +109,7 @@ extension ReplicatedState {
     /// The possible duplicates that a host may ask about, in no particular order.
     package func possibleDuplicateIPs(for node: String) -> [PossibleDuplicateIP] {
         let own = (links[node]?.links ?? []).flatMap(\.addresses).map(\.network)
-        let near = devices.networks.filter { pool, _ in
+        let near = deviceStore.devices.networks.filter { pool, _ in
             pool.routingDomain == .global
                 && own.contains { $0.contains(pool.subnet) || pool.subnet.contains($0) }
         }
@@ -125,7 +123,7 @@ extension ReplicatedState {
     ///
     /// - Parameter isListening: hosts hear devices, and so ask them without a scan.
     package func deviceConflicts(isListening: Bool, atSeconds now: UInt64) -> [DeviceConflict] {
-        let all = devices.networks.flatMap { pool, network in
+        let all = deviceStore.devices.networks.flatMap { pool, network in
             network.devices.values.compactMap { device in
                 device.conflict?.isConfirmed == false
                     && network.arrivedWithFlood(device, atSeconds: now)
@@ -169,66 +167,41 @@ extension ReplicatedState {
 
 extension ReplicatedState {
     mutating func record(_ report: DeviceReport) {
-        let parts = SightingClassifier(self).split(report: report, atSeconds: clockSeconds)
-        devices.record(parts.devices, rules, atSeconds: clockSeconds)
-        behindGuests.record(parts.behindGuests, rules, atSeconds: clockSeconds)
-        markChangedSightings()
-        let ended = [devices, behindGuests].map { $0.listings(endedBy: report) }
-        devices.remove(ended[0])
-        behindGuests.remove(ended[1])
-        claimStore.active.changed.formUnion(ended.joined().map(DeviceTable.address))
+        let split = SightingClassifier(self).split(report: report, atSeconds: clockSeconds)
+        let changed = deviceStore.apply(split, rules, atSeconds: clockSeconds)
+        claimStore.active.changed.formUnion(changed)
     }
 
     /// Forgets the sightings that are too old, except those that a VM's port still lists.
     mutating func expireDevices() {
-        let networks = configuredNetworks.all
-        let dhcpRanges = { (domain: RoutingDomain) in
-            networks.filter { $0.routingDomain == domain }.flatMap(\.dhcpRanges)
-        }
         let listed = rules.replay.keepsSightings ? guestAddresses.heardOrAnswered : AddressIndex()
-        devices.expire(atSeconds: leaderClockSeconds, pools: dhcpRanges) { _, _ in false }
-        behindGuests.expire(atSeconds: leaderClockSeconds, pools: dhcpRanges) {
-            [guestIndex] address, mac in
+        let changed = deviceStore.expire(
+            atSeconds: leaderClockSeconds, in: configuredNetworks.all, rules
+        ) { [guestIndex] address, mac in
             guestIndex.byMAC[mac]?.isDisjoint(with: listed[address]) == false
         }
-        markChangedSightings()
+        claimStore.active.changed.formUnion(changed)
     }
 
     /// Called after a guest has changed. Ends its sightings that are outdated by that.
     mutating func removeOutdatedSightings(of guest: Guest) {
-        let fromGuest = behindGuests.listings(of: guest)
-        let fromDevices = rules.replay.keepsSightings ? devices.listings(of: guest) : []
+        let fromGuest = deviceStore.behindGuests.listings(of: guest)
+        let fromDevices = rules.replay.keepsSightings ? deviceStore.devices.listings(of: guest) : []
         guard !fromGuest.isEmpty || !fromDevices.isEmpty else { return }
         claimStore.active.changed.formUnion((fromGuest + fromDevices).map(DeviceTable.address))
-        behindGuests.remove(
-            fromGuest.filter { SightingClassifier(self).isOutdated($0.device, in: behindGuests) })
-        devices.remove(
-            fromDevices.filter { SightingClassifier(self).isOutdated($0.device, in: devices) })
-    }
-
-    /// Ties the sightings of a guest's removed NICs to the guest, before the NICs are forgotten.
-    mutating func assignSightings(ofNICsIn former: Guest, removedFrom guest: Guest) {
-        for nic in former.interfaces where !guest.interfaces.contains(where: nic.isSameNIC) {
-            guard let mac = nic.mac else { continue }
-            behindGuests.assign(
-                behindGuests.listings(of: mac).filter { $0.device.port == nil },
-                to: Device.Port(vmid: guest.id.vmid, interface: nic.key))
-        }
+        deviceStore.behindGuests.remove(
+            fromGuest.filter { SightingClassifier(self).isOutdated($0.device, in: deviceStore.behindGuests) })
+        deviceStore.devices.remove(
+            fromDevices.filter { SightingClassifier(self).isOutdated($0.device, in: deviceStore.devices) })
     }
 
     /// Records what a guest's report shows of addresses that are not its own.
     package mutating func recordAddressesBehind(guest: Guest, after former: Guest?) {
         let reports = SightingClassifier(self).reportsBehind(guest: guest, after: former)
         for report in reports {
-            behindGuests.record(report, rules, atSeconds: clockSeconds)
-            claimStore.active.changed.formUnion(behindGuests.changes.map(\.address))
+            deviceStore.behindGuests.record(report, rules, atSeconds: clockSeconds)
+            claimStore.active.changed.formUnion(deviceStore.behindGuests.changes.map(\.address))
         }
-    }
-
-    /// Has claims follow the sightings that came or went.
-    private mutating func markChangedSightings() {
-        let changes = behindGuests.changes + (rules.replay.keepsSightings ? devices.changes : [])
-        claimStore.active.changed.formUnion(changes.map(\.address))
     }
 }
 

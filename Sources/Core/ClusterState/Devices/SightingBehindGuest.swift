@@ -40,7 +40,7 @@ package struct SightingBehindGuest: Sendable {
     package static func all(
         in state: ReplicatedState, atSeconds now: UInt64, behind isWanted: (Guest) -> Bool
     ) -> [SightingBehindGuest] {
-        let tables = [state.behindGuests, state.devices]
+        let tables = [state.deviceStore.behindGuests, state.deviceStore.devices]
         let vmids = tables.flatMap { table in
             table.vmids + table.macs.flatMap { state.guestIndex.byMAC[$0]?.map(\.vmid) ?? [] }
         }
@@ -55,7 +55,7 @@ package struct SightingBehindGuest: Sendable {
         behind entry: GuestEntry, in state: ReplicatedState, atSeconds now: UInt64
     ) -> [SightingBehindGuest] {
         let guest = entry.guest
-        let listings = [state.behindGuests, state.devices].flatMap { $0.listings(of: guest) }
+        let listings = [state.deviceStore.behindGuests, state.deviceStore.devices].flatMap { $0.listings(of: guest) }
             .filter { state.addressTable.guests(thatSent: $0.device).first?.id == guest.id }
         var keys: Set<Device.Key> = []
         return listings.sorted { $0.device.lastSeconds > $1.device.lastSeconds }

@@ -19,15 +19,13 @@ package struct SightingClassifier {
     package func table(ofGuests seen: Device, in pool: ClaimPool, atSeconds now: UInt64)
         -> DeviceTable?
     {
-        if isFromStoppedGuestsMAC(seen, atSeconds: now) { return state.devices }
-        return isBehindGuest(seen, in: pool, atSeconds: now) ? state.behindGuests : nil
+        if isFromStoppedGuestsMAC(seen, atSeconds: now) { return state.deviceStore.devices }
+        return isBehindGuest(seen, in: pool, atSeconds: now) ? state.deviceStore.behindGuests : nil
     }
 
     /// Splits a report into what no running guest of this cluster has sent, and what such guests
     /// have sent from addresses that are not theirs.
-    func split(report: DeviceReport, atSeconds now: UInt64)
-        -> (devices: DeviceReport, behindGuests: DeviceReport)
-    {
+    func split(report: DeviceReport, atSeconds now: UInt64) -> DeviceStore.SplitReport {
         let devices = report.filter { seen in
             !state.isGuestNIC(seen.mac) || isFromStoppedGuestsMAC(seen, atSeconds: now)
                 || report.scanned != nil && countsAsDevice(seen.mac)
@@ -36,7 +34,7 @@ package struct SightingClassifier {
             !isFromStoppedGuestsMAC(seen, atSeconds: now)
                 && isBehindGuest(seen, in: report.pool, atSeconds: now)
         }
-        return (devices, behindGuests)
+        return DeviceStore.SplitReport(whole: report, devices: devices, behindGuests: behindGuests)
     }
 
     /// Whether the MAC address is that of a running guest's NIC of which no IPv4 address is known
@@ -110,7 +108,7 @@ package struct SightingClassifier {
         let all = heard + (former?.addressesOfNICs(removedFrom: guest) ?? [])
         return all.compactMap { nic, seen in
             let address = ScopedAddress(seen.address, in: nic.routingDomain)
-            let recorded = state.behindGuests.addresses(of: seen.mac)
+            let recorded = state.deviceStore.behindGuests.addresses(of: seen.mac)
             guard recorded.count < Self.sightingsPerNICLimit, !recorded.contains(address),
                 !mayBeProxied(seen, at: address)
             else { return nil }

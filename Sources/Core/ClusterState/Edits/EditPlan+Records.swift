@@ -41,7 +41,7 @@ package struct EntryMove: Sendable {
         if let prefix = state.networks.observedNetwork(withBoundary: target) {
             return "is the network or broadcast address of \(prefix)"
         }
-        let seen = state.devices.at(target).map(\.mac)
+        let seen = state.deviceStore.devices.at(target).map(\.mac)
         guard let own = entry.mac, let other = seen.first, !seen.contains(own) else { return nil }
         return "belongs to the device \(other)"
     }

@@ -77,11 +77,11 @@ extension ReplicatedState {
         entry.goneAtSeconds = nil
         entry.awaitedUntilSeconds = nil
         if former.stoppedAtSeconds == nil, let stop = entry.guest.stoppedAtSeconds {
-            for address in entry.usedAddresses { devices.remove(at: address, before: stop) }
+            for address in entry.usedAddresses { deviceStore.devices.remove(at: address, before: stop) }
         }
         if rules.replay.keepsSightings {
             entry.history.recordStart(of: entry.guest, after: former, atSeconds: clockSeconds)
-            assignSightings(ofNICsIn: former, removedFrom: entry.guest)
+            deviceStore.assignSightings(ofNICsIn: former, removedFrom: entry.guest)
         }
         entry.history.recordChange(entry.guest, after: former, atSeconds: clockSeconds)
         if hasIPAMServers {
@@ -243,7 +243,7 @@ extension ReplicatedState {
         if !rules.replay.keepsSightings,
             isBack || former?.guest.interfaces != entry?.guest.interfaces
         {
-            for mac in entry?.guest.interfaces.compactMap(\.mac) ?? [] { devices.remove(mac) }
+            for mac in entry?.guest.interfaces.compactMap(\.mac) ?? [] { deviceStore.devices.remove(mac) }
         }
         guard let former else { return }
         removeOutdatedSightings(

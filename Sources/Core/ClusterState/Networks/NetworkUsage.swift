@@ -148,8 +148,8 @@ extension ReplicatedState {
         add(zones.statics.addresses.all.lazy.map(\.key))
         add(zones.provisioned.addresses.all.lazy.map(\.key))
         add(zones.provisioned.keyed.addresses.all.lazy.map(\.key))
-        add(devices.addresses)
-        add(behindGuests.addresses)
+        add(deviceStore.devices.addresses)
+        add(deviceStore.behindGuests.addresses)
         for family in [AddressFamily.ipv4, .ipv6] {
             let heard = addressTable.heardAddresses(of: family).all.lazy.map(\.key)
             add(heard.filter { $0.address.family == family })

@@ -49,8 +49,7 @@ extension ReplicatedState {
             $0.value.sinceSeconds <= now
         }
         stagedBackup = nil
-        devices.turnClockBack(to: now)
-        behindGuests.turnClockBack(to: now)
+        deviceStore.turnClockBack(to: now)
         zones.turnClockBack(to: now)
         zones.dateKeyedSets(atSeconds: clockSeconds)
     }

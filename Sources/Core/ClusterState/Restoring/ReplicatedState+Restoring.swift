@@ -124,9 +124,9 @@ extension ReplicatedState {
         // The zones are replaced as a whole, so single changes are of no interest.
         _ = level < running.level ? raiseLevel(to: running.level) : []
         carryOverNetworks(from: running)
-        devices.merge(running.devices)
+        deviceStore.devices.merge(running.deviceStore.devices)
         carryOverGuests(from: running)
-        behindGuests.merge(running.behindGuests)
+        deviceStore.behindGuests.merge(running.deviceStore.behindGuests)
         for key in running.mutes.sorted where mutes.count < Mutes.limit { mutes[key] = true }
         resolvers.merge(running.resolvers)
         carryOverAddresses(from: running)

@@ -151,8 +151,8 @@ extension SnapshotReader {
         case .guestLedger(let message): try state.restore(message)
         case .hostLinks(let message): state.links[message.node] = try HostLinks(message)
         case .networkDevices(let message) where message.isBehindGuests:
-            try state.behindGuests.restore(message)
-        case .networkDevices(let message): try state.devices.restore(message)
+            try state.deviceStore.behindGuests.restore(message)
+        case .networkDevices(let message): try state.deviceStore.devices.restore(message)
         case .providerMarks(let message): try state.restore(message)
         case .provisionedRecords(let message): try state.restore(message, into: &provisioned)
         case .updateKey(let message): try state.restore(message)

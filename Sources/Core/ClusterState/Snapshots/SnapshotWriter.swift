@@ -67,7 +67,7 @@ package struct SnapshotWriter: Sendable {
         }
         sections += [
             .eager { $0.zoneChangeRecords }, .eager { $0.guestLedgerRecords },
-            .eager { $0.linkRecords }, .eager { $0.devices.records + $0.behindGuests.records },
+            .eager { $0.linkRecords }, .eager { $0.deviceStore.records },
             .eager { $0.markRecords },
             .eager { $0.provisionedRecords + $0.keyRecords }, .eager { $0.reservationRecords },
             .eager { $0.allocationRecords }, .eager { $0.editRecords },

@@ -254,8 +254,8 @@ import Testing
         guest.interfaces[0].heard.append(
             HeardAddress(try ip("10.0.0.10"), evidence: .traffic, sinceSeconds: hosts.now.seconds))
         try hosts.apply(.reportGuests([GuestReport(guest: guest, addresses: .observed)]))
-        #expect(try isUsed() && hosts.state.behindGuests.addresses.isEmpty)
+        #expect(try isUsed() && hosts.state.deviceStore.behindGuests.addresses.isEmpty)
         hosts.state = Migration.finished(hosts.state)
-        #expect(try isUsed() && hosts.state.behindGuests.addresses.count == 1)
+        #expect(try isUsed() && hosts.state.deviceStore.behindGuests.addresses.count == 1)
     }
 }

@@ -149,7 +149,7 @@ extension RandomLog {
             return device
         }
         let scanned = oneIn(4) ? AddressRange(text: "10.0.5.0/24") : nil
-        let known = [state.devices, state.behindGuests].flatMap {
+        let known = [state.deviceStore.devices, state.deviceStore.behindGuests].flatMap {
             $0.addresses.sorted().flatMap($0.at)
         }
         return DeviceReport(

@@ -14,10 +14,10 @@ package struct Sighting: Sendable {
 extension AddressTable {
     /// The sightings at an address, one for each MAC address, the latest first.
     package func sightings(at address: ScopedAddress) -> [Sighting] {
-        let fromGuests = state.behindGuests.at(address).map {
+        let fromGuests = state.deviceStore.behindGuests.at(address).map {
             Sighting(device: $0, guests: guests(thatSent: $0))
         }
-        let fromDevices = state.devices.at(address)
+        let fromDevices = state.deviceStore.devices.at(address)
         guard state.rules.replay.keepsSightings else {
             return fromGuests
                 + fromDevices.filter { $0.mac != fromGuests.first?.device.mac }

@@ -86,9 +86,9 @@ struct UnavailableAddresses {
         case .entry: indexes.append(state.entries.numbers(in: space))
         case .endedClaim: indexes.append(state.claimStore.ended.numbers(in: space))
         case .sdnEntry: indexes.append(table.sdnNumbers(in: pool))
-        case .device: indexes.append(state.devices.numbers(in: space))
+        case .device: indexes.append(state.deviceStore.devices.numbers(in: space))
         case .behindGuest:
-            indexes.append(state.behindGuests.numbers(in: space))
+            indexes.append(state.deviceStore.behindGuests.numbers(in: space))
             indexes.append(table.heardAddresses(of: space.family).numbers(in: space))
         case .record:
             indexes.append(state.zones.statics.addresses.numbers(in: space))
