@@ -88,7 +88,7 @@ extension ReplicatedState {
         case .found(let id, let founder):
             guard cluster == nil else { return .done }
             cluster = id
-            foundCluster(founder, atSeconds: command.timeSeconds)
+            initializeCluster(founder, atSeconds: command.timeSeconds)
         case .reportGuests(let reports): return apply(reports, command, by: node)
         case .reportGone(let ids): return apply(gone: ids, command, by: node)
         case .recordWrites(let report): apply(report)
@@ -151,7 +151,7 @@ extension ReplicatedState {
     }
 
     /// Starts a new cluster: sets its clock and feature level, and admits the founder, if any.
-    private mutating func foundCluster(_ founder: Member?, atSeconds seconds: UInt64) {
+    private mutating func initializeCluster(_ founder: Member?, atSeconds seconds: UInt64) {
         advanceClockUnchecked(seconds)
         guard let founder else {
             // Outside a log there is no other member that might not know the level.

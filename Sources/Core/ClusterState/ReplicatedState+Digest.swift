@@ -16,7 +16,7 @@ extension ReplicatedState {
         octets += claimStore.ended.digest.octets
         let records =
             headRecords + serialRecords + brakeRecords + formerProviderRecords
-            + staticZoneRecords + stageRecords + signedZoneRecords + guestLedgerRecords
+            + staticZoneRecords + stageRecords + signedZoneRecords + ipamLedgerRecords
         let provisioning = provisionedRecords + reservationRecords + allocationRecords + keyRecords
         let others = zoneChangeRecords + linkRecords + markRecords + backupPartRecords
         for record in records + others + provisioning + deviceStore.records + editRecords {

@@ -143,7 +143,7 @@ package struct ReplicatedState: Sendable {
     /// The name of the host that has an address.
     var hostAddresses: [ScopedAddress: String] = [:]
     /// The same for the hosts' other addresses, which only keep claims away.
-    var furtherHostAddresses: [ScopedAddress: String] = [:]
+    var otherHostAddresses: [ScopedAddress: String] = [:]
     package internal(set) var guestIndex = GuestIndex()
     /// When a guest has to be checked again though nothing is reported, in seconds since 1970.
     var dueSeconds: [GuestID: UInt64] = [:]

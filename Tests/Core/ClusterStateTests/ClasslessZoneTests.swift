@@ -22,7 +22,7 @@ import Zones
         let pointers = test.state.wantedSets(for: "outside").keys.filter { $0.type == .ptr }
         #expect(pointers.count == (level < Level.v090 ? 0 : label == "customer1" ? 19 : 6))
         #expect(pointers.allSatisfy { $0.owner.parent == apex })
-        #expect(test.state.concernsOurZones("\(apex)", at: "outside") == (level >= Level.v090))
+        #expect(test.state.mayHoldOurRecords("\(apex)", at: "outside") == (level >= Level.v090))
     }
 
     @Test func ourOwnZoneHasTheGivenName() throws {

@@ -130,8 +130,8 @@ import Zones
     @Test func anUnsignedCopyHoldsNobodyUpOnceItsSecondaryHasLeftTheSettings() throws {
         var state = try cluster(day: 5)
         try apply([finding(.foreign(copy(day: 3)))], to: &state)
-        #expect(!rules(state).admitsUnlisted(having: nil, beside: [Self.secondary]))
-        #expect(rules(state).admitsUnlisted(having: nil, beside: []))
+        #expect(!rules(state).allowsTransferToUnlisted(having: nil, beside: [Self.secondary]))
+        #expect(rules(state).allowsTransferToUnlisted(having: nil, beside: []))
     }
 
     @Test func anImportContinuesTheCopiesUpToItsSerial() throws {

@@ -66,8 +66,8 @@ import Zones
         let test = try StateUnderTest {
             $0.providers = [Self.home: ProviderSettings(view: view)]
         }
-        #expect(test.state.concernsOurZones("10.in-addr.arpa.", at: Self.home))
-        #expect(!test.state.concernsOurZones("example.com.", at: Self.home))
+        #expect(test.state.mayHoldOurRecords("10.in-addr.arpa.", at: Self.home))
+        #expect(!test.state.mayHoldOurRecords("example.com.", at: Self.home))
     }
 
     @Test func oneGuestHasTwoAddresses() throws {
@@ -98,8 +98,8 @@ import Zones
         #expect(
             outside(test) == ["\(pointer) web1.example.com.", "web1.example.com. A 203.0.113.2"])
         #expect(pending(test) == [pointer, "web1.example.com. A"])
-        #expect(test.state.concernsOurZones("113.0.203.in-addr.arpa.", at: Self.outside))
-        #expect(!test.state.concernsOurZones("114.0.203.in-addr.arpa.", at: Self.outside))
+        #expect(test.state.mayHoldOurRecords("113.0.203.in-addr.arpa.", at: Self.outside))
+        #expect(!test.state.mayHoldOurRecords("114.0.203.in-addr.arpa.", at: Self.outside))
         try pay(&test)
         try test.apply(.reportGuests([try test.report(1, nil, "10.0.0.77")]))
         let moved = "77.113.0.203.in-addr.arpa. PTR"
@@ -129,7 +129,7 @@ import Zones
                 "3.0/29.113.0.203.in-addr.arpa. PTR web2.example.com.",
             ])
         #expect(outside(test).count { $0.contains("PTR") } == 6)
-        #expect(test.state.concernsOurZones("0/29.113.0.203.in-addr.arpa.", at: Self.outside))
+        #expect(test.state.mayHoldOurRecords("0/29.113.0.203.in-addr.arpa.", at: Self.outside))
     }
 
     /// The provider gets all zones, changed only by what the view says.

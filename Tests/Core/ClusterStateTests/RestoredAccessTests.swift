@@ -98,7 +98,7 @@ import Zones
     func notesLeaveABackupOnceNetBoxKeepsItsComments(level: UInt32) throws {
         var lab = try cluster(level: level)
         try lab.apply(.reportGuests([try lab.report(101) { $0.comment = "hunter2" }]))
-        lab.state.withholdNotes()
+        lab.state.removeGuestNotes()
         try lab.restart()
         let guest = try #require(lab.state.guests.values.first?.guest)
         #expect(guest.isCommentWithheld == (level == Level.v090))

@@ -13,7 +13,7 @@ struct DeviceRound: Sendable {
 
     let channel: BridgeChannel
     /// The link and source address from which this host sends the requests.
-    let asker: DeviceAsker
+    let asker: ProbeInterface
 
     /// Sends unicast ARP requests with retries. Returns the IP and MAC address pairs that answered,
     /// or `nil` if the observer could not send them.

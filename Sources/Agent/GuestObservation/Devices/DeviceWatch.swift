@@ -217,7 +217,7 @@ package actor DeviceWatch {
         }
         await sightings.finishStep(
             of: range, in: pool, answers: scan.answers,
-            by: DeviceAsker(link: own.link, own: own.address))
+            by: ProbeInterface(link: own.link, own: own.address))
         if range.last.number >= pool.subnet.hostNumbers.upperBound {
             await duplicates.finishScan(of: pool)
         }

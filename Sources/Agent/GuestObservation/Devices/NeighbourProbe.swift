@@ -54,7 +54,7 @@ enum NeighbourProbe {
             if let channel, channel.isIdle, known.address.isIPv4,
                 let own = own(beside: known.address, in: network)
             {
-                let asker = DeviceAsker(link: own.link, own: own.address)
+                let asker = ProbeInterface(link: own.link, own: own.address)
                 let answers = await DeviceRound(channel: channel, asker: asker).ask { _ in [known] }
                 if let answers { return answers.first.map { .answered($0.mac) } ?? .silent }
             }

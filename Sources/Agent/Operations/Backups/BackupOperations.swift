@@ -27,7 +27,7 @@ struct BackupOperations: Sendable {
         let isCurrent = (try? await store.catchUp()) != nil
         let reader = try request.recipient.map(Self.publicKey)
         var state = await store.state
-        if files?.loaded.configuration.sendsNotes != true { state.withholdNotes() }
+        if files?.loaded.configuration.sendsNotes != true { state.removeGuestNotes() }
         guard state.cluster != nil else {
             throw .unavailable(
                 "this host has no cluster state to back up yet",

@@ -144,7 +144,7 @@ extension PlannedEdit {
     /// A warning if entries have left addresses that nothing else holds.
     private func freeAddresses(among left: [VacatedAddress], in state: ReplicatedState) -> [String]
     {
-        let free = left.map(\.address).filter(state.addressTable.isUnreserved)
+        let free = left.map(\.address).filter(state.addressTable.hasNoHolder)
         guard !free.isEmpty else { return [] }
         let (subject, pronoun) =
             free.count == 1

@@ -82,7 +82,7 @@ extension AddressConflicts {
     ) -> [NetworkSummary] {
         guard !networks.isEmpty else { return [] }
         let conflicts = PrefixIndex(addresses(), address: \.self)
-        let seen = SeenInfrastructure(state)
+        let seen = ObservedInfrastructure(state)
         return networks.map {
             NetworkSummary(
                 $0,

@@ -65,7 +65,7 @@ extension RecordReconciler {
                 work.wanted = state.wantedSets(for: name).mapValues(former.withResolvableTargets)
                 for set in former.wantedSets(in: state) { work.wanted[set.key] = set }
                 work.pending = ledger?.pending ?? [:]
-                for zone in work.knownZones where state.concernsOurZones(zone, at: name) {
+                for zone in work.knownZones where state.mayHoldOurRecords(zone, at: name) {
                     work.concernedZones.insert(zone)
                 }
                 work.leftZones = state.abandonedZones(at: name)

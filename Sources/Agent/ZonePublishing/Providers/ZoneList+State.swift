@@ -11,7 +11,7 @@ extension ZoneList.Bounds {
         let listed = view?.zones ?? []
         var kept = Set(listed.isEmpty ? [.inAddrArpa, .ip6Arpa] : listed.filter(\.isReverse))
         for zone in (state.providers[provider]?.zones ?? [:]).keys
-        where state.concernsOurZones(zone, at: provider) {
+        where state.mayHoldOurRecords(zone, at: provider) {
             if let name = DomainName(zone) { kept.insert(name) }
         }
         let withheld = state.zones.zones.keys.filter { view?.holds($0) == false }

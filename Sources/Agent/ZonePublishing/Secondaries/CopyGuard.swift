@@ -103,7 +103,7 @@ package final class CopyGuard: CopyJudge {
             return false
         }
         guard !senders.isEmpty else {
-            return rules.admitsUnlisted(having: request.serial, beside: listed)
+            return rules.allowsTransferToUnlisted(having: request.serial, beside: listed)
         }
         let closed = request.secondaries.filter { !rules.allowsTransfer(to: "\($0)") }
         let answers = await ask([request.zone: closed])[request.zone] ?? [:]

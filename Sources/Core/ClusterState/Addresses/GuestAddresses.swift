@@ -13,7 +13,7 @@ struct GuestAddresses: Sendable {
     private(set) var atNextStart = AddressIndex<GuestID>()
     /// The addresses seen in the traffic of existing guests, whether accepted as theirs or not.
     private(set) var heard = AddressIndex<GuestID>()
-    /// The addresses in `heardAddresses`, plus those that a guest has only sent replies for.
+    /// The addresses in `heard`, plus those that a guest has only sent replies for.
     private(set) var heardOrAnswered = AddressIndex<GuestID>()
     /// For each observed network, the number of existing guests' NICs that show it.
     private(set) var networkSightingCounts: [NetworkSighting: Int] = [:]

@@ -116,7 +116,7 @@ extension ReplicatedState {
         let secondary = links.values.flatMap { host in
             host.furtherAddresses.map { (ScopedAddress($0), host.node) }
         }
-        furtherHostAddresses = Dictionary(
+        otherHostAddresses = Dictionary(
             secondary.filter { hostAddresses[$0.0] == nil }, uniquingKeysWith: min)
     }
 }

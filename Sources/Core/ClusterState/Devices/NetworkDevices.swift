@@ -8,9 +8,9 @@ struct NetworkDevices: Equatable, Sendable {
     /// The most devices at one address; a new one replaces the one that was seen longest ago.
     static let addressLimit = 4
     /// The most addresses that a MAC address may reply for in a day before it counts as proxy ARP.
-    static let macLimit = 16
+    static let proxyThreshold = 16
     /// The proxy ARP threshold for a guest, which may be a load balancer; lower in small networks.
-    static let guestMACLimit = 96
+    static let guestProxyThreshold = 96
     /// More new devices than this within `floodWindowSeconds` are a flood; fewer in small networks.
     static let arrivalLimit = 1_024
     /// How many new devices are still recorded per window during a flood, unless they come in bulk.
@@ -64,13 +64,13 @@ struct NetworkDevices: Equatable, Sendable {
                 new[seen.key] = seen
             }
         }
-        let macLimit = Self.macLimit(of: senders, in: report.pool)
+        let proxyThreshold = Self.proxyThreshold(of: senders, in: report.pool)
         let arrived = removingProxyARP(
-            new.values.sorted { $0.key < $1.key }, limit: macLimit, rules, atSeconds: now)
+            new.values.sorted { $0.key < $1.key }, limit: proxyThreshold, rules, atSeconds: now)
         guard !arrived.isEmpty else { return }
         let count = senders == .guests ? floodCount(ofGuests: arrived) : arrived.count
         // So many in one report may be the beginning of a flood.
-        let isBulk = !report.wasAsked && count >= macLimit
+        let isBulk = !report.wasAsked && count >= proxyThreshold
         guard hasRoom, devices.count + arrived.count <= Self.limit,
             report.wasAsked || admit(count, to: report.pool, isBulk, atSeconds: now)
         else { return recordFlood(atSeconds: now) }
@@ -84,8 +84,8 @@ struct NetworkDevices: Equatable, Sendable {
         enforceAddressLimit()
     }
 
-    private static func macLimit(of senders: DeviceTable.Senders, in pool: ClaimPool) -> Int {
-        senders == .guests ? min(guestMACLimit, max(macLimit, size(of: pool) / 4 * 3)) : macLimit
+    private static func proxyThreshold(of senders: DeviceTable.Senders, in pool: ClaimPool) -> Int {
+        senders == .guests ? min(guestProxyThreshold, max(proxyThreshold, size(of: pool) / 4 * 3)) : proxyThreshold
     }
 
     private static func size(of pool: ClaimPool) -> Int {

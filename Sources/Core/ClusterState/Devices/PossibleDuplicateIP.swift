@@ -24,7 +24,7 @@ package struct PossibleDuplicateIP: Sendable {
     /// The MAC addresses that may have the address: two or more, the most entitled first.
     package let claimants: [Claimant]
     /// The hosts that may ask, each with its link and its own address there.
-    package let askers: [String: DeviceAsker]
+    package let askers: [String: ProbeInterface]
     /// The device table's records of those claimants that are devices.
     private let listings: [DeviceTable.Listing]
 
@@ -48,7 +48,7 @@ package struct PossibleDuplicateIP: Sendable {
         var macs: Set<MACAddress> = []
         let distinct = all.filter { !$0.mac.isVirtualRouter && macs.insert($0.mac).inserted }
         guard distinct.count > 1, !listings.isEmpty else { return nil }
-        let askers = DeviceAsker.all(for: address, in: state)
+        let askers = ProbeInterface.all(for: address, in: state)
         claimants = distinct.map { claimant in
             let otherAddresses = state.deviceStore.devices.addresses(of: claimant.mac).filter { other in
                 other != address && askers.values.allSatisfy { $0.reaches(other) }

@@ -34,7 +34,7 @@ extension ReplicatedState {
     /// Records a command's steps as a revision for undo, after they were applied. Drops the oldest
     /// revisions beyond the limits.
     mutating func recordRevision(of steps: [EditStep], _ command: Command) {
-        if case .reverseZone(let reversal) = command.body { followReversal(of: reversal.apex) }
+        if case .reverseZone(let reversal) = command.body { recordZoneUndo(of: reversal.apex) }
         if blocksUndo(command) { recordLaterRequest(of: command.author) }
         let isIrreversible = isIrreversible(command.body, steps)
         let steps = steps.filter { step in
@@ -48,7 +48,7 @@ extension ReplicatedState {
                 person: command.author?.person ?? "", request: command.author?.request ?? "",
                 steps: steps))
         if case .network? = steps.first { revisions[revisions.count - 1].hostDomain = hostDomain }
-        if case .zone(let apex)? = steps.first { keepZoneChange(of: apex) }
+        if case .zone(let apex)? = steps.first { attachZoneChange(of: apex) }
         var count = revisions.reduce(0) { $0 + $1.steps.count }
         while revisions.count > Revision.countLimit || count > Revision.stepLimit,
             revisions.count > 1
@@ -92,7 +92,7 @@ extension ReplicatedState {
     }
 
     /// Attaches a zone's undo data to the latest revision, and drops undo data over the size limit.
-    private mutating func keepZoneChange(of apex: DomainName) {
+    private mutating func attachZoneChange(of apex: DomainName) {
         revisions[revisions.count - 1].zoneChange = staticIndex.zoneChanges[apex]
         var room = Revision.zoneChangeLimitOctets
         for place in revisions.indices.reversed() {
@@ -102,7 +102,7 @@ extension ReplicatedState {
     }
 
     /// Marks the revision that `zone undo` has undone or made again.
-    private mutating func followReversal(of apex: DomainName) {
+    private mutating func recordZoneUndo(of apex: DomainName) {
         let places = revisions.indices.filter { revisions[$0].steps == [.zone(apex)] }
         // The zone's last change is the one that was made, undone or made again most recently.
         let moment = { (revision: Revision) in revision.undoneOrder ?? revision.order }

@@ -42,7 +42,7 @@ extension IPAMLedger {
 
 extension ReplicatedState {
     /// The ledgers of all IPAM servers, also of those that left the settings, for a snapshot.
-    var guestLedgerRecords: [SnapshotRecord] {
+    var ipamLedgerRecords: [SnapshotRecord] {
         [(ipamLedgers, false), (formerIPAMLedgers, true)].flatMap { ledgers, isFormer in
             ledgers.sorted { $0.key < $1.key }.flatMap { $1.records(for: $0, isFormer: isFormer) }
         }

@@ -5,7 +5,7 @@ import Zones
 /// to a successor.
 package struct OrphanedAliases: Hashable, Sendable {
     /// How long after the guest's end another one that takes its name counts as its successor.
-    private static let successionSeconds: UInt64 = 7 * 86_400
+    private static let successorWindowSeconds: UInt64 = 7 * 86_400
     /// The most guests whose aliases are remembered. The oldest make room.
     fileprivate static let limit = 256
 
@@ -23,7 +23,7 @@ package struct OrphanedAliases: Hashable, Sendable {
                 guard let entry = state.guests[id], entry.goneAtSeconds == nil,
                     let since = entry.nameStamps[name]?.seconds
                 else { return false }
-                return since <= goneAtSeconds.adding(Self.successionSeconds)
+                return since <= goneAtSeconds.adding(Self.successorWindowSeconds)
             }
             if let guest { return (guest, name) }
         }

@@ -22,7 +22,7 @@ extension Command.Body {
 
 extension ReplicatedState {
     /// How far another member's serials may be ahead: by one for each command that it has replayed.
-    private static let serialLead: UInt32 = 100_000
+    private static let maxSerialLead: UInt32 = 100_000
 
     /// Whether this node takes no changes, since the members' states may differ.
     package var isPaused: Bool { replay != nil || adoptionIndex != nil }
@@ -43,7 +43,7 @@ extension ReplicatedState {
         var state = self
         state.stagedBackup = nil
         state.zones.skipSerials(
-            by: members.count > 1 ? Self.serialLead : 0, atSeconds: clockSeconds)
+            by: members.count > 1 ? Self.maxSerialLead : 0, atSeconds: clockSeconds)
         let parts = state.stagingCommands(as: number)
         return parts + [.adopt(.finish(number, parts: UInt32(parts.count)))]
     }

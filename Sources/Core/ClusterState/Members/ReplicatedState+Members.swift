@@ -42,7 +42,7 @@ extension ReplicatedState {
             effect.refusal = join(new, replacing: change.context.replaced)
             if effect.refusal == nil { effect.added = members[new.node] }
         }
-        countVoters()
+        updateVoterFlags()
         recordLaterRequest(of: change.context.author)
         return effect
     }
@@ -78,7 +78,7 @@ extension ReplicatedState {
         replaceable = []
         voters = [replica]
         learners = []
-        countVoters()
+        updateVoterFlags()
         zones.raiseSerials(above: serials, atSeconds: max(clockSeconds, seconds))
         zones.forgetJournals()
     }
@@ -89,11 +89,11 @@ extension ReplicatedState {
         members[founder.node] = founder
         members[founder.node]?.joinedAtSeconds = clockSeconds
         if voters.isEmpty { voters = [founder.replica] }
-        countVoters()
+        updateVoterFlags()
     }
 
     /// Updates each member's `isVoter` from the Raft configuration.
-    private mutating func countVoters() {
+    private mutating func updateVoterFlags() {
         let voting = Set(voters)
         for node in members.keys.sorted() {
             guard let replica = members[node]?.replica else { continue }
@@ -142,7 +142,7 @@ extension ReplicatedState {
     /// How many nodes may wait to join.
     static let pendingJoinLimit = 64
     /// How long a node may wait to join without asking again.
-    static let pendingJoinLifeSeconds: UInt64 = 3_600
+    static let pendingJoinLifetimeSeconds: UInt64 = 3_600
 
     /// Stores what a member reported about itself.
     mutating func apply(_ report: MemberReport, by node: NodeID?) -> Outcome {
@@ -204,7 +204,7 @@ extension ReplicatedState {
     /// Removes nodes that stopped asking to join.
     mutating func expirePendingJoins() {
         for (node, join) in pendingJoins
-        where join.lastRequestSeconds + Self.pendingJoinLifeSeconds <= leaderClockSeconds {
+        where join.lastRequestSeconds + Self.pendingJoinLifetimeSeconds <= leaderClockSeconds {
             pendingJoins[node] = nil
         }
     }

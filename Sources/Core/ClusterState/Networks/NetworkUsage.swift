@@ -31,11 +31,11 @@ package struct NetworkUsage: Sendable {
     /// - Parameter held: what others hold at IPAM servers. A single address counts as used, and a
     ///   range only as not available.
     package init(
-        of known: KnownNetwork, in state: ReplicatedState, seen: SeenInfrastructure? = nil,
+        of known: KnownNetwork, in state: ReplicatedState, seen: ObservedInfrastructure? = nil,
         held: [ClosedRange<IPAddress>] = []
     ) {
         let network = known.network
-        let seen = seen ?? SeenInfrastructure(state, overlapping: network.pool)
+        let seen = seen ?? ObservedInfrastructure(state, overlapping: network.pool)
         self.network = network
         let pool = network.pool
         let table = state.addressTable
@@ -155,7 +155,7 @@ extension ReplicatedState {
             add(heard.filter { $0.address.family == family })
         }
         add(hostAddresses.keys)
-        add(furtherHostAddresses.keys)
+        add(otherHostAddresses.keys)
         add(sdn.addresses.all.lazy.map(\.key).filter(addressTable.hasSDNEntry))
         add(guestAddresses.gatewayCounts.keys)
         add(links.values.flatMap(\.routers).map { ScopedAddress($0) })

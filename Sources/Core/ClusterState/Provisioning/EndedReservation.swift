@@ -18,7 +18,7 @@ package struct EndedReservation: Hashable, Sendable {
     /// The most that are remembered; those that ended first are forgotten.
     static let limit = 10_000
     /// The most `OutsideHolders` that are remembered of one address.
-    static let outsideLimit = 64
+    static let outsideHolderLimit = 64
     /// The most uses that are remembered of one address. Further ones count as new.
     static let useLimit = 4_096
 
@@ -27,7 +27,7 @@ package struct EndedReservation: Hashable, Sendable {
     }
 
     /// Whether the address had each of these uses before the reservation ended.
-    func hadAll(_ present: [AddressUse]) -> Bool {
+    func hadAllUses(_ present: [AddressUse]) -> Bool {
         let known = Set(uses)
         return present.allSatisfy { $0.fingerprint.map(known.contains) ?? false }
     }
@@ -45,7 +45,7 @@ package struct OutsideHolders: Hashable, Sendable {
     }
 
     init(fingerprints: [UInt64]) {
-        self.fingerprints = Array(fingerprints.sorted().prefix(EndedReservation.outsideLimit))
+        self.fingerprints = Array(fingerprints.sorted().prefix(EndedReservation.outsideHolderLimit))
     }
 
     /// Whether all of these holders are among them. Of two that look alike, both have to be.

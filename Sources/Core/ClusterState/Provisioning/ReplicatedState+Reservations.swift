@@ -128,7 +128,7 @@ extension ReplicatedState {
         guard let ended = endedReservation(renewedBy: wanted),
             wanted.pool.subnet.hostNumbers.contains(wanted.address.number)
         else { return false }
-        return ended.hadAll(
+        return ended.hadAllUses(
             addressTable.blockingUses(
                 of: wanted.scopedAddress, for: .explicit(request, for: wanted)))
     }

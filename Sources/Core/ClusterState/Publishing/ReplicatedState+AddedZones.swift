@@ -33,7 +33,7 @@ extension ReplicatedState {
     package func abandonedZones(at provider: String) -> Set<String> {
         guard let ledger = providers[provider] else { return [] }
         let abandoned = ledger.zones.filter { name, zone in
-            !zone.isEmptied && !ledger.isLeaving(name) && !concernsOurZones(name, at: provider)
+            !zone.isEmptied && !ledger.isLeaving(name) && !mayHoldOurRecords(name, at: provider)
         }
         return Set(abandoned.keys)
     }

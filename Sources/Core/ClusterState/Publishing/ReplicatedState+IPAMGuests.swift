@@ -34,7 +34,7 @@ extension ReplicatedState {
     ) -> IPAMGuest? {
         guard let entry = guests[id] else { return nil }
         let publication = entry.publication(under: settings.naming, rules)
-        guard !publication.findings.contains(where: \.leavesGuestOut) else { return nil }
+        guard !publication.findings.contains(where: \.excludesGuestFromIPAM) else { return nil }
         let guest = entry.guest
         var result = IPAMGuest(
             id: id, kind: guest.kind, name: guest.name ?? guest.syntheticName,
@@ -113,7 +113,7 @@ extension AddressVerdict {
 
 extension Publication.Finding {
     /// Whether the finding excludes the whole guest from IPAM servers.
-    fileprivate var leavesGuestOut: Bool {
+    fileprivate var excludesGuestFromIPAM: Bool {
         switch reason {
         case .template, .ignored, .inTransition, .leftOut(_, nil): subject == "guest"
         default: false

@@ -40,7 +40,7 @@ extension ReplicatedState {
     /// of ours.
     ///
     /// - Parameter zone: the provider's name for it.
-    package func concernsOurZones(_ zone: String, at provider: String) -> Bool {
+    package func mayHoldOurRecords(_ zone: String, at provider: String) -> Bool {
         guard let name = DomainName(zone) else { return false }
         if let view = settings.providers[provider]?.view, !view.zones.isEmpty,
             !view.lists(name)

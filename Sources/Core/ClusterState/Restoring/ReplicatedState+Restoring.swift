@@ -16,7 +16,7 @@ extension ReplicatedState {
     }
 
     /// Takes the guests' notes out of a backup. A guest that was not read again still has them.
-    package mutating func withholdNotes() {
+    package mutating func removeGuestNotes() {
         let rules = rules
         guard rules.withholdsNotes else { return }
         for id in guests.filter({ !$0.value.guest.comment.isEmpty }).keys {

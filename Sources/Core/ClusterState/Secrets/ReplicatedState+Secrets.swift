@@ -35,7 +35,7 @@ extension ReplicatedState {
             return .refused(.unusableSecret(id: offer.id))
         }
         if secrets.count >= Self.secretLimit {
-            guard let spare = spareSecret else {
+            guard let spare = oldestUnusedSecretIndex else {
                 return .refused(.tooMany(.secrets))
             }
             secrets.remove(at: spare)
@@ -52,7 +52,7 @@ extension ReplicatedState {
     }
 
     /// The index in `secrets` of the oldest one that encrypts nothing, never the latest.
-    private var spareSecret: Int? {
+    private var oldestUnusedSecretIndex: Int? {
         let used = usedSecrets
         return secrets.indices.dropLast().first { !used.contains(secrets[$0].id) }
     }

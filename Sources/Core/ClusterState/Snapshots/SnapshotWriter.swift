@@ -13,9 +13,9 @@ package struct SnapshotWriter: Sendable {
     /// The longest chunk.
     package static let chunkOctets = 256 << 10
     /// How many signed record sets are in one record.
-    private static let signedBatch = 500
+    private static let signedSetsPerRecord = 500
     /// How many steps of a journal are in one record.
-    private static let journalBatch = 100
+    private static let journalStepsPerRecord = 100
 
     /// The records of one section, which are made one at a time.
     private struct RecordSource {
@@ -66,7 +66,7 @@ package struct SnapshotWriter: Sendable {
             sections += [.eager { _ in [.signedZone(zone.message(for: apex))] }, .signedSets(zone)]
         }
         sections += [
-            .eager { $0.zoneChangeRecords }, .eager { $0.guestLedgerRecords },
+            .eager { $0.zoneChangeRecords }, .eager { $0.ipamLedgerRecords },
             .eager { $0.linkRecords }, .eager { $0.deviceStore.records },
             .eager { $0.markRecords },
             .eager { $0.provisionedRecords + $0.keyRecords }, .eager { $0.reservationRecords },
@@ -113,7 +113,7 @@ package struct SnapshotWriter: Sendable {
             let claims = state.claimStore.ended.claims
             return RecordSource(claims.keys.sorted()) { claims[$0].map { .endedClaim($0.message) } }
         case .journal(let apex, let journal):
-            return RecordSource(journal.steps.batches(of: Self.journalBatch, evenIfEmpty: true)) {
+            return RecordSource(journal.steps.batches(of: Self.journalStepsPerRecord, evenIfEmpty: true)) {
                 steps in
                 let start = steps.startIndex == 0 ? journal.start : nil
                 return .journal(ZoneJournal.message(of: steps, from: start, apex: apex))
@@ -124,7 +124,7 @@ package struct SnapshotWriter: Sendable {
             }
         case .statics: return staticsSource
         case .signedSets(let zone):
-            return RecordSource(Self.sortedByWire(zone.sets.keys).batches(of: Self.signedBatch)) {
+            return RecordSource(Self.sortedByWire(zone.sets.keys).batches(of: Self.signedSetsPerRecord)) {
                 keys in
                 .signedSets(.with { $0.sets = keys.compactMap { zone.sets[$0]?.signedMessage } })
             }

@@ -68,7 +68,6 @@ package struct SDNTable: Sendable {
     /// The changes that a report brings, each small enough for a command.
     ///
     /// - Parameter routingDomains: those of the reporting host's configuration.
-    /// - Parameter rules: what their level does not store is left out.
     package func changes(
         by report: SDNReport, routingDomains: [String: RoutingDomain]
     ) -> [SDNChange] {

@@ -2,7 +2,7 @@ package import Inventory
 import Records
 import Zones
 
-/// Whoever asks for an address. `UseKind.row` says which existing uses block each kind.
+/// Whoever asks for an address. `UseKind.verdicts` says which existing uses block each kind.
 package enum AddressRequester {
     /// A claim for which pipam or an IPAM server chooses the address.
     case automatic(ClaimRequest)
@@ -22,7 +22,7 @@ package enum AddressRequester {
 }
 
 extension AddressTable {
-    /// The use that prevents giving an address to an applicant; `nil` if there is none.
+    /// The use that prevents giving an address to a requester; `nil` if there is none.
     package func blockingUse(of address: ScopedAddress, for requester: AddressRequester)
         -> AddressUse?
     {
@@ -45,7 +45,7 @@ extension AddressTable {
         blockingUses(of: address, for: .automatic(request)).allSatisfy { $0.useKind == .endedClaim }
     }
 
-    /// All existing uses that prevent giving an address to an applicant.
+    /// All existing uses that prevent giving an address to a requester.
     func blockingUses(of address: ScopedAddress, for requester: AddressRequester) -> [AddressUse] {
         let uses = uses(of: address)
         return uses.filter { use in
@@ -67,7 +67,7 @@ extension AddressTable {
         }
     }
 
-    /// The verdict for claims under other rules than the latest; `nil` where `UseKind.row` applies.
+    /// The verdict for claims under other rules than the latest; `nil` where `UseKind.verdicts` applies.
     func legacyVerdict(on kind: UseKind) -> UseKind.Verdict? {
         guard state.rules.replay.sharesAddressTable else {
             return [.claim, .guest, .destroyedGuest].contains(kind) ? .own : .yes
@@ -77,10 +77,10 @@ extension AddressTable {
     }
 }
 
-// MARK: - What is an applicant's own
+// MARK: - What is a requester's own
 
 extension AddressTable {
-    /// Whether an existing use of the address is the applicant's own, and so does not block it.
+    /// Whether an existing use of the address is the requester's own, and so does not block it.
     private func isCompatible(
         _ use: AddressUse, at address: ScopedAddress, among uses: [AddressUse],
         to requester: AddressRequester

@@ -45,7 +45,7 @@ extension AddressTable {
         case .keyRecord: keyRecords(naming: address)
         case .nameServer: isNameServer(address, declared) ? [AddressUse(kind, .nameServer)] : []
         case .furtherHostAddress:
-            state.furtherHostAddresses[address].map { [AddressUse(kind, .otherHostLink($0))] } ?? []
+            state.otherHostAddresses[address].map { [AddressUse(kind, .otherHostLink($0))] } ?? []
         case .device: deviceUses(of: address)
         case .behindGuest: usesBehindGuests(of: address)
         case .range:

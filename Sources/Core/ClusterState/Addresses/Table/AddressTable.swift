@@ -5,7 +5,7 @@ import Zones
 ///
 /// - who holds an address: `entry(of:)`
 /// - which conflicts there are: `conflicts`
-/// - what speaks against giving an address to an applicant: `objection(to:for:)`
+/// - what speaks against giving an address to a requester: `blockingUse(of:for:)`
 package struct AddressTable {
     let state: ReplicatedState
 
@@ -32,7 +32,7 @@ package struct AddressTable {
 
     /// Whether nobody holds the address. It may still lie in a DHCP or reserved range, have been
     /// seen on the wire, or have had a former holder.
-    package func isUnreserved(_ address: ScopedAddress) -> Bool {
+    package func hasNoHolder(_ address: ScopedAddress) -> Bool {
         uses(of: address).allSatisfy {
             !$0.useKind.countsAsUsed || $0.useKind.verdicts.automatic == .optIn
         }
@@ -40,7 +40,7 @@ package struct AddressTable {
 
     /// Whether the address is a guest's own, or on any link of a host.
     package func belongsToHostOrGuest(_ address: ScopedAddress) -> Bool {
-        state.hostAddresses[address] != nil || state.furtherHostAddresses[address] != nil
+        state.hostAddresses[address] != nil || state.otherHostAddresses[address] != nil
             || !state.guests(using: address).isEmpty
     }
 

@@ -31,7 +31,7 @@ struct UnavailableAddresses {
     /// - Parameter besides: further numbers.
     private init(
         _ kinds: [UseKind], in pool: ClaimPool, of table: AddressTable,
-        seen: SeenInfrastructure, besides: [ClosedRange<UInt128>]
+        seen: ObservedInfrastructure, besides: [ClosedRange<UInt128>]
     ) {
         bounds = pool.subnet.numbers
         ranges = besides
@@ -49,19 +49,19 @@ struct UnavailableAddresses {
     /// The addresses that no claim is given.
     init(
         forClaimsIn pool: ClaimPool, of table: AddressTable, resort: Fallback,
-        seen: SeenInfrastructure? = nil, besides: [ClosedRange<UInt128>] = []
+        seen: ObservedInfrastructure? = nil, besides: [ClosedRange<UInt128>] = []
     ) {
         let kinds = UseKind.allCases.filter { kind in
             !resort.allowedVerdicts.contains(
                 table.legacyVerdict(on: kind) ?? kind.verdicts.automatic)
         }
-        let seen = seen ?? SeenInfrastructure(table.state, overlapping: pool)
+        let seen = seen ?? ObservedInfrastructure(table.state, overlapping: pool)
         self.init(kinds, in: pool, of: table, seen: seen, besides: besides)
     }
 
     /// The addresses that count as used.
     init(
-        usedIn pool: ClaimPool, of table: AddressTable, seen: SeenInfrastructure,
+        usedIn pool: ClaimPool, of table: AddressTable, seen: ObservedInfrastructure,
         besides: [ClosedRange<UInt128>]
     ) {
         self.init(
@@ -71,7 +71,7 @@ struct UnavailableAddresses {
 
     private mutating func add(
         _ kind: UseKind, in pool: ClaimPool, of table: AddressTable, _ declared: [Network],
-        _ seen: SeenInfrastructure
+        _ seen: ObservedInfrastructure
     ) {
         let state = table.state
         let space = pool.space
@@ -95,7 +95,7 @@ struct UnavailableAddresses {
             indexes.append(state.zones.provisioned.addresses.numbers(in: space))
         case .keyRecord: indexes.append(state.zones.provisioned.keyed.addresses.numbers(in: space))
         case .host: add(seen.hosts.overlapping(pool), in: pool)
-        case .furtherHostAddress: add(seen.furtherHostAddresses.overlapping(pool), in: pool)
+        case .furtherHostAddress: add(seen.otherHostAddresses.overlapping(pool), in: pool)
         case .gateway:
             add(declared.flatMap { $0.scoped($0.gateways) }, in: pool)
             add(seen.gateways.overlapping(pool), in: pool)

@@ -1,5 +1,5 @@
 /// The ways in which an address can be in use, in order of precedence: among the uses of one
-/// address, the earliest kind holds it. `verdicts` says which applicants each kind blocks.
+/// address, the earliest kind holds it. `verdicts` says which requesters each kind blocks.
 ///
 /// A new kind needs a row here, its uses in `AddressTable+Uses.swift`, its numbers in
 /// `UnavailableAddresses.swift`, and a line in docs/reference/address-rules.md.
@@ -8,10 +8,10 @@ enum UseKind: CaseIterable, Sendable {
     case missingGuest, nextAddress, keyRecord, furtherHostAddress, device, behindGuest
     case destroyedGuest, range, endedClaim
 
-    /// Whether an applicant may have an address that has such a use.
+    /// Whether a requester may have an address that has such a use.
     enum Verdict: String {
         case no, yes
-        /// Only if the use is the applicant's own, see `AddressRequester.swift`.
+        /// Only if the use is the requester's own, see `AddressRequester.swift`.
         case own
         /// As `own`, but others too when nothing else is left.
         case last
@@ -21,7 +21,7 @@ enum UseKind: CaseIterable, Sendable {
         case ifSilent = "if silent"
     }
 
-    /// What the use means for each applicant.
+    /// What the use means for each requester.
     struct Verdicts {
         let title: String
         /// The verdict for a claim whose address pipam or an IPAM server chooses.
@@ -48,7 +48,7 @@ enum UseKind: CaseIterable, Sendable {
         }
     }
 
-    /// For each kind of applicant, whether it may have an address that has this use.
+    /// For each kind of requester, whether it may have an address that has this use.
     var verdicts: Verdicts {
         switch self {
         case .host: Verdicts("a host", .no, .no, .no, .no, .no)

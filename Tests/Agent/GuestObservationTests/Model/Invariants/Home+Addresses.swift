@@ -122,7 +122,7 @@ extension Home {
         }
     }
 
-    /// Asks for every address of the rack as each kind of applicant that has nothing yet.
+    /// Asks for every address of the rack as each kind of requester that has nothing yet.
     private mutating func askAsStrangers(_ rack: Rack) throws {
         typealias Use = Rack.Use
         let guest = try pipam.stranger(999)
@@ -143,12 +143,12 @@ extension Home {
                 (.entry(ManualEntry(address, mac: nic.mac), former: nil), promised),
                 (.assigned(to: guest), promised.union([.gateway, .nameServer])),
             ]
-            for (applicant, obstacles) in refusals {
-                let objection = table.blockingUse(of: address, for: applicant)
+            for (requester, obstacles) in refusals {
+                let objection = table.blockingUse(of: address, for: requester)
                 try expect(
                     (objection == nil) == there.isDisjoint(with: obstacles),
                     "\(address) has the uses \(there), and \(objection?.phrase ?? "is free") for "
-                        + "the applicant \"\("\(applicant)".prefix { $0 != "(" })\"")
+                        + "the requester \"\("\(requester)".prefix { $0 != "(" })\"")
             }
             // Only a use that is alone decides.
             if there.count == 1 { exercised.formUnion(there.map { "use \($0)" }) }

@@ -1,7 +1,7 @@
 package import Inventory
 
 /// A host's network interface and its address there, from which it can probe devices by ARP.
-package struct DeviceAsker: Hashable, Sendable {
+package struct ProbeInterface: Hashable, Sendable {
     package let link: String
     package let own: InterfaceAddress
 
@@ -20,7 +20,7 @@ package struct DeviceAsker: Hashable, Sendable {
     /// address is probed by its own host. A host's address is never probed, since a device's reply
     /// would divert the cluster's traffic.
     package static func all(for address: ScopedAddress, in state: ReplicatedState)
-        -> [String: DeviceAsker]
+        -> [String: ProbeInterface]
     {
         var hosts = state.links
         switch state.exclusiveHolder(of: address) {

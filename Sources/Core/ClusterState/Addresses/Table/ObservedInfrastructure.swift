@@ -2,9 +2,9 @@ package import Inventory
 
 /// The host addresses, gateways and networks that hosts and guests show, indexed by prefix. A list
 /// of networks builds it once, and not for each network.
-package struct SeenInfrastructure {
+package struct ObservedInfrastructure {
     let hosts: PrefixIndex<ScopedAddress>
-    let furtherHostAddresses: PrefixIndex<ScopedAddress>
+    let otherHostAddresses: PrefixIndex<ScopedAddress>
     let gateways: PrefixIndex<ScopedAddress>
     let pools: PrefixIndex<ClaimPool>
 
@@ -14,8 +14,8 @@ package struct SeenInfrastructure {
         }
         let routers = state.links.values.flatMap(\.routers).map { ScopedAddress($0) }
         hosts = PrefixIndex(state.hostAddresses.keys.filter(isWanted), address: { $0 })
-        furtherHostAddresses = PrefixIndex(
-            state.furtherHostAddresses.keys.filter(isWanted), address: { $0 })
+        otherHostAddresses = PrefixIndex(
+            state.otherHostAddresses.keys.filter(isWanted), address: { $0 })
         gateways = PrefixIndex(
             state.guestAddresses.gatewayCounts.keys.filter(isWanted) + routers, address: { $0 })
         pools = PrefixIndex(
