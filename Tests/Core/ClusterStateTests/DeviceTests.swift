@@ -39,7 +39,9 @@ import Testing
         return try ReplicatedState(anySnapshot: octets)
     }
 
-    private var addresses: [String] { state.deviceStore.devices.addresses.sorted().map { "\($0.address)" } }
+    private var addresses: [String] {
+        state.deviceStore.devices.addresses.sorted().map { "\($0.address)" }
+    }
 
     @Test mutating func aKnownDeviceIsNewsOnceADay() throws {
         let report = DeviceReport([try device(5, mac: 5)], in: pool)
@@ -66,7 +68,9 @@ import Testing
         try hear(Array(flood.prefix(100)))
         try hear(Array(flood.suffix(100)), after: 2)
         #expect(addresses == ["10.0.0.5"])
-        #expect(state.deviceStore.devices.overflows(atSeconds: Self.noon + 2).map(\.isFlooded) == [true])
+        #expect(
+            state.deviceStore.devices.overflows(atSeconds: Self.noon + 2).map(\.isFlooded) == [true]
+        )
         #expect(!state.isChange(DeviceReport(flood, in: pool), atSeconds: Self.noon + 100))
         try hear([try device(6, mac: 6)], after: 100)
         #expect(addresses == ["10.0.0.5", "10.0.0.6"])
@@ -91,7 +95,8 @@ import Testing
         try hear([try device(1, mac: 1)])
         for last in 10...40 { try hear([try device(last, mac: 1, isReply: true)]) }
         #expect(addresses == ["10.0.0.1"])
-        #expect(state.deviceStore.devices.overflows(atSeconds: Self.noon).map(\.proxies.count) == [1])
+        #expect(
+            state.deviceStore.devices.overflows(atSeconds: Self.noon).map(\.proxies.count) == [1])
         try apply(.advance, after: Self.day)
         #expect(state.deviceStore.devices.overflows(atSeconds: Self.noon + Self.day).isEmpty)
     }

@@ -65,7 +65,8 @@ private struct Comparison {
     private static let states = StoredValues(
         ignored: [
             // What the last command did. The next one sets each before it reads it.
-            "claimStore.lastExpired", "lastSteps", "deviceStore.devices.changes", "deviceStore.behindGuests.changes",
+            "claimStore.lastExpired", "lastSteps", "deviceStore.devices.changes",
+            "deviceStore.behindGuests.changes",
             "zones.origins", "zones.lastTouchedCount", "zones.index.visitCount",
             // Where to look for addresses; one that has none any more does no harm.
             "zones.index.routingDomains",

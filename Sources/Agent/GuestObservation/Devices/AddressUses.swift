@@ -88,10 +88,13 @@ struct AddressUses: Sendable {
                     now > (state.destroyedSeconds(of: mac) ?? 0) + Device.reportDelaySeconds,
                     var found = finding(of: mac, at: address, on: node, holder, state, now)
                 else { return nil }
-                if found.device.conflict != nil, !ProbeInterface.all(for: address, in: state).isEmpty {
+                if found.device.conflict != nil,
+                    !ProbeInterface.all(for: address, in: state).isEmpty
+                {
                     found.device.conflict = nil
                 }
-                let isChange = state.deviceStore.devices.isChange(found.device, in: found.pool, atSeconds: now)
+                let isChange = state.deviceStore.devices.isChange(
+                    found.device, in: found.pool, atSeconds: now)
                 guard let isChange else { return isFresh ? found : nil }
                 return isChange && (isFresh || found.device.conflict != nil) ? found : nil
             }

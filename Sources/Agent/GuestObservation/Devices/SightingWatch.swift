@@ -65,7 +65,8 @@ actor SightingWatch {
     /// Asks again for the sightings that missed a step of a scan, behind the guests of all hosts.
     /// Where the link gives no answer, those of this host are then asked on their ports.
     func finishStep(
-        of range: AddressRange, in pool: ClaimPool, answers: [BridgeSighting], by asker: ProbeInterface
+        of range: AddressRange, in pool: ClaimPool, answers: [BridgeSighting],
+        by asker: ProbeInterface
     ) async {
         let now = WallClock.nowSeconds()
         let all = await stateStore.read {

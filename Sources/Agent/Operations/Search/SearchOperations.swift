@@ -288,7 +288,9 @@ private struct Search {
 
     private var devicesByHints: [(SearchPattern.Match?, ScopedAddress)] {
         state.deviceStore.devices.addresses { _ in true }.flatMap { address in
-            state.deviceStore.devices.at(address).map { (matchHints(of: $0.mac, at: address), address) }
+            state.deviceStore.devices.at(address).map {
+                (matchHints(of: $0.mac, at: address), address)
+            }
         }
     }
 

@@ -110,7 +110,8 @@ extension HeardAddressValidator {
         state.deviceStore.devices.at(address).first { device in
             device.lastSeconds >= (guest.stoppedAtSeconds ?? .max)
                 && !state.isGuestMAC(device.mac, at: address)
-                && (!device.isReply || !state.deviceStore.devices.hasOtherAddress(device.mac, than: address))
+                && (!device.isReply
+                    || !state.deviceStore.devices.hasOtherAddress(device.mac, than: address))
         }
     }
 

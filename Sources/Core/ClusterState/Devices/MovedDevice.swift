@@ -32,7 +32,8 @@ package struct MovedDevice: Sendable {
             AddressSpace(other) == AddressSpace(entry.address)
                 && state.entries.all[other]?.mac != mac
                 // A router has one MAC address in many networks.
-                && (successor != nil || state.deviceStore.devices.shareNetwork(other, entry.address))
+                && (successor != nil
+                    || state.deviceStore.devices.shareNetwork(other, entry.address))
         }
         let latest = otherAddresses.flatMap(state.deviceStore.devices.at).filter { $0.mac == mac }
             .max { ($0.lastSeconds, $0.address) < ($1.lastSeconds, $1.address) }

@@ -85,7 +85,8 @@ struct NetworkDevices: Equatable, Sendable {
     }
 
     private static func proxyThreshold(of senders: DeviceTable.Senders, in pool: ClaimPool) -> Int {
-        senders == .guests ? min(guestProxyThreshold, max(proxyThreshold, size(of: pool) / 4 * 3)) : proxyThreshold
+        senders == .guests
+            ? min(guestProxyThreshold, max(proxyThreshold, size(of: pool) / 4 * 3)) : proxyThreshold
     }
 
     private static func size(of pool: ClaimPool) -> Int {

@@ -50,7 +50,8 @@ package struct PossibleDuplicateIP: Sendable {
         guard distinct.count > 1, !listings.isEmpty else { return nil }
         let askers = ProbeInterface.all(for: address, in: state)
         claimants = distinct.map { claimant in
-            let otherAddresses = state.deviceStore.devices.addresses(of: claimant.mac).filter { other in
+            let otherAddresses = state.deviceStore.devices.addresses(of: claimant.mac).filter {
+                other in
                 other != address && askers.values.allSatisfy { $0.reaches(other) }
             }
             return Claimant(

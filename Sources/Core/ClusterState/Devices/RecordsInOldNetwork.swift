@@ -15,8 +15,8 @@ package struct RecordsInOldNetwork: Sendable {
     package static func all(in state: ReplicatedState) -> [RecordsInOldNetwork] {
         let hosted = Set(state.links.values.flatMap(\.networkSightings).map(\.pool))
         var found: [ScopedAddress: RecordsInOldNetwork] = [:]
-        for old in state.deviceStore.devices.networks.keys.sorted() where !hosted.contains(where: old.overlaps)
-        {
+        for old in state.deviceStore.devices.networks.keys.sorted()
+        where !hosted.contains(where: old.overlaps) {
             guard let new = newNetwork(of: old, among: hosted, in: state) else { continue }
             for address in state.zones.statics.addresses.all.map(\.key)
             where address.routingDomain == old.routingDomain && old.subnet.contains(address.address)
@@ -37,8 +37,10 @@ package struct RecordsInOldNetwork: Sendable {
             let end = devices.map(\.lastSeconds).max()
         else { return nil }
         let macs = Set(devices.map(\.mac))
-        let arrivals = macs.flatMap(state.deviceStore.devices.addresses(of:)).flatMap(state.deviceStore.devices.listings)
-            .filter { macs.contains($0.device.mac) && $0.device.firstSeconds > end }
+        let arrivals = macs.flatMap(state.deviceStore.devices.addresses(of:)).flatMap(
+            state.deviceStore.devices.listings
+        )
+        .filter { macs.contains($0.device.mac) && $0.device.firstSeconds > end }
         return hosted.intersection(arrivals.map(\.pool)).sorted().first {
             state.networks[old].ports.isSubset(of: state.networks[$0].ports)
         }

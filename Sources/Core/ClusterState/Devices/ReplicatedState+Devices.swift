@@ -39,7 +39,9 @@ extension ReplicatedState {
 
     /// The networks in which not all devices, or addresses behind guests, are recorded; sorted.
     package func deviceOverflows(atSeconds now: UInt64) -> [DeviceTable.Overflow] {
-        let all = deviceStore.devices.overflows(atSeconds: now) + deviceStore.behindGuests.overflows(atSeconds: now)
+        let all =
+            deviceStore.devices.overflows(atSeconds: now)
+            + deviceStore.behindGuests.overflows(atSeconds: now)
         return Dictionary(grouping: all, by: \.pool).map { pool, both in
             DeviceTable.Overflow(
                 pool: pool, isFlooded: both.contains(where: \.isFlooded),
@@ -190,9 +192,13 @@ extension ReplicatedState {
         guard !fromGuest.isEmpty || !fromDevices.isEmpty else { return }
         claimStore.active.changed.formUnion((fromGuest + fromDevices).map(DeviceTable.address))
         deviceStore.behindGuests.remove(
-            fromGuest.filter { SightingClassifier(self).isOutdated($0.device, in: deviceStore.behindGuests) })
+            fromGuest.filter {
+                SightingClassifier(self).isOutdated($0.device, in: deviceStore.behindGuests)
+            })
         deviceStore.devices.remove(
-            fromDevices.filter { SightingClassifier(self).isOutdated($0.device, in: deviceStore.devices) })
+            fromDevices.filter {
+                SightingClassifier(self).isOutdated($0.device, in: deviceStore.devices)
+            })
     }
 
     /// Records what a guest's report shows of addresses that are not its own.

@@ -55,8 +55,10 @@ package struct SightingBehindGuest: Sendable {
         behind entry: GuestEntry, in state: ReplicatedState, atSeconds now: UInt64
     ) -> [SightingBehindGuest] {
         let guest = entry.guest
-        let listings = [state.deviceStore.behindGuests, state.deviceStore.devices].flatMap { $0.listings(of: guest) }
-            .filter { state.addressTable.guests(thatSent: $0.device).first?.id == guest.id }
+        let listings = [state.deviceStore.behindGuests, state.deviceStore.devices].flatMap {
+            $0.listings(of: guest)
+        }
+        .filter { state.addressTable.guests(thatSent: $0.device).first?.id == guest.id }
         var keys: Set<Device.Key> = []
         return listings.sorted { $0.device.lastSeconds > $1.device.lastSeconds }
             .filter { keys.insert($0.device.key).inserted }.sorted { $0.device.key < $1.device.key }

@@ -77,7 +77,9 @@ extension ReplicatedState {
         entry.goneAtSeconds = nil
         entry.awaitedUntilSeconds = nil
         if former.stoppedAtSeconds == nil, let stop = entry.guest.stoppedAtSeconds {
-            for address in entry.usedAddresses { deviceStore.devices.remove(at: address, before: stop) }
+            for address in entry.usedAddresses {
+                deviceStore.devices.remove(at: address, before: stop)
+            }
         }
         if rules.replay.keepsSightings {
             entry.history.recordStart(of: entry.guest, after: former, atSeconds: clockSeconds)
@@ -243,7 +245,9 @@ extension ReplicatedState {
         if !rules.replay.keepsSightings,
             isBack || former?.guest.interfaces != entry?.guest.interfaces
         {
-            for mac in entry?.guest.interfaces.compactMap(\.mac) ?? [] { deviceStore.devices.remove(mac) }
+            for mac in entry?.guest.interfaces.compactMap(\.mac) ?? [] {
+                deviceStore.devices.remove(mac)
+            }
         }
         guard let former else { return }
         removeOutdatedSightings(

@@ -78,7 +78,9 @@ package struct SecondaryCopyPolicy: Sendable {
     ///
     /// - Parameter other: the serial that it says it has.
     /// - Parameter listed: the secondaries in the settings.
-    package func allowsTransferToUnlisted(having other: SerialNumber?, beside listed: Set<String>) -> Bool {
+    package func allowsTransferToUnlisted(having other: SerialNumber?, beside listed: Set<String>)
+        -> Bool
+    {
         let held = held(among: listed)
         guard let other, lineage.continues(other) else { return held.isEmpty }
         return !held.values.contains { $0.isSigned || $0.serial == other }

@@ -113,7 +113,9 @@ package struct SnapshotWriter: Sendable {
             let claims = state.claimStore.ended.claims
             return RecordSource(claims.keys.sorted()) { claims[$0].map { .endedClaim($0.message) } }
         case .journal(let apex, let journal):
-            return RecordSource(journal.steps.batches(of: Self.journalStepsPerRecord, evenIfEmpty: true)) {
+            return RecordSource(
+                journal.steps.batches(of: Self.journalStepsPerRecord, evenIfEmpty: true)
+            ) {
                 steps in
                 let start = steps.startIndex == 0 ? journal.start : nil
                 return .journal(ZoneJournal.message(of: steps, from: start, apex: apex))
@@ -124,7 +126,9 @@ package struct SnapshotWriter: Sendable {
             }
         case .statics: return staticsSource
         case .signedSets(let zone):
-            return RecordSource(Self.sortedByWire(zone.sets.keys).batches(of: Self.signedSetsPerRecord)) {
+            return RecordSource(
+                Self.sortedByWire(zone.sets.keys).batches(of: Self.signedSetsPerRecord)
+            ) {
                 keys in
                 .signedSets(.with { $0.sets = keys.compactMap { zone.sets[$0]?.signedMessage } })
             }

@@ -67,7 +67,8 @@ extension AddressTable {
         }
     }
 
-    /// The verdict for claims under other rules than the latest; `nil` where `UseKind.verdicts` applies.
+    /// The verdict for claims under other rules than the latest; `nil` where `UseKind.verdicts`
+    /// applies.
     func legacyVerdict(on kind: UseKind) -> UseKind.Verdict? {
         guard state.rules.replay.sharesAddressTable else {
             return [.claim, .guest, .destroyedGuest].contains(kind) ? .own : .yes
