@@ -4,7 +4,7 @@ import ConfigurationFiles
 import GuardedFiles
 package import Logging
 import NodeEnrolment
-package import Problems
+import Problems
 import StateStorage
 import Threads
 
