@@ -1,5 +1,6 @@
 import HTTPClient
 import Inventory
+import JSON
 import Nameserver
 import TestServers
 import Testing
