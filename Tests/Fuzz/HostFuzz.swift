@@ -37,7 +37,7 @@ private func readLinks(_ octets: [UInt8]) {
     for message in NetlinkMessage.all(in: octets[...]) {
         if let link = Link(message.body) { links.append(link) }
         if let port = PortVLANs.read(message.body) { vlans[port.index] = port.vlans }
-        _ = LinkElsewhere(message.body)
+        _ = LinkWithMAC(message.body)
         _ = LinkAddress(message.body, namespace: 0)
         _ = Neighbour(message.body)
     }
@@ -82,18 +82,18 @@ private func readSwitch(_ octets: [UInt8]) {
         Link(index: 6, name: "tap101i0", kind: .tap, master: 5),
         Link(index: 7, name: "fwln101o0", kind: own, master: 5),
     ]
-    let switched = SwitchedLinks(links, [:], openVSwitch)
+    let switched = OVSLinkTable(links, [:], openVSwitch)
     follow(LinkTable(switched.all, vlans: switched.vlans))
 }
 
 /// Frames that can be decoded are the same after they were encoded again.
 private func readFrames(_ octets: [UInt8]) {
     var request = FrameReader(octets[...])
-    for check in (try? request.portOrders())?.values.flatMap(\.checks) ?? [] {
+    for check in (try? request.portChecks())?.values.flatMap(\.livenessChecks) ?? [] {
         precondition(check.address.isUsable && check.network?.network.bitWidth != 128)
     }
     var orders = FrameReader(octets[...])
-    if let scan = (try? orders.bridgeOrders())?.scan {
+    if let scan = (try? orders.bridgeRequest())?.scan {
         precondition(AddressClass.rejection(of: scan.sender) == nil)
     }
     var decoder = FrameDecoder()
@@ -112,39 +112,39 @@ private func readFrames(_ octets: [UInt8]) {
 private func hear(_ octets: [UInt8]) {
     guard let mac = MACAddress(bits: 0xBC24_1100_0064) else { return }
     var now = ContinuousClock.now
-    var memory = PortMemory(of: mac, at: now)
+    var tracker = PortAddressTracker(of: mac, at: now)
     var rest = octets[...]
     while let high = rest.popFirst(), let low = rest.popFirst(), let manner = rest.popFirst() {
         let frame = rest.prefix(Int(high) << 8 | Int(low))
         rest = rest.dropFirst(frame.count)
         now += .seconds(manner >> 1)
         let moment = Moment(now, seconds: 1)
-        let known = memory.heard.addresses.map(\.address).filter { $0.isIPv4 }
-        var contest = AddressChangeCheck(
-            key: "net0", tag: nil, old: known.first, rivals: Array(known.dropFirst()))
-        contest.mayAsk = true
-        let checks = memory.heard.addresses.map(\.address).map { address in
-            var check = AddressCheck(key: "net0", tag: nil, address: address)
+        let known = tracker.heard.addresses.map(\.address).filter { $0.isIPv4 }
+        var changeCheck = AddressChangeCheck(
+            key: "net0", tag: nil, old: known.first, newAddresses: Array(known.dropFirst()))
+        changeCheck.mayProbe = true
+        let checks = tracker.heard.addresses.map(\.address).map { address in
+            var check = LivenessCheckRequest(key: "net0", tag: nil, address: address)
             if address.isIPv4 { check.network = CIDR(address, prefixLength: Int(low % 33)) }
-            check.delaySeconds = memory.heard.leases.first?.lengthSeconds ?? 120
-            check.isOfLease = manner & 2 == 2
+            check.delaySeconds = tracker.heard.leases.first?.lengthSeconds ?? 120
+            check.isLeased = manner & 2 == 2
             return check
         }
-        memory.hold(PortOrders(contests: [contest], checks: checks))
-        for request in memory.advance(to: moment) {
+        tracker.setChecks(PortChecks(changeChecks: [changeCheck], checks: checks))
+        for request in tracker.advance(to: moment) {
             precondition(request.frame(from: mac, to: mac).count == 60)
         }
-        for solicitation in memory.drainSolicitations() {
+        for solicitation in tracker.drainSolicitations() {
             precondition(solicitation.frame(from: mac, to: mac).count == 86)
         }
         guard let read = PortFrame(frame, isOutgoing: manner & 1 == 1, of: mac) else { continue }
-        memory.record(read, at: moment)
-        let heard = memory.heard.addresses.map(\.address)
+        tracker.record(read, at: moment)
+        let heard = tracker.heard.addresses.map(\.address)
         precondition(heard.count <= HeardAddress.limit)
         precondition(heard.allSatisfy { AddressClass.rejection(of: $0) == nil })
     }
     var guest = HostGuest(vmid: 100, kind: .qemu, settings: [:], isRunning: true)
-    guest.heard = ["net0": memory.heard]
+    guest.heard = ["net0": tracker.heard]
     passToAgent(.guest(guest))
 }
 
@@ -153,7 +153,7 @@ private func readDHCPv6(_ octets: [UInt8]) {
     guard let mac = MACAddress(bits: 0xBC24_1100_0064), octets.count < 60_000 else { return }
     let now = Moment(.now, seconds: 1)
     let length = octets.count + 9
-    var memory = PortMemory(of: mac, at: now.instant)
+    var tracker = PortAddressTracker(of: mac, at: now.instant)
     for type: UInt8 in [1, 7, 3, 7, 5, 6, 7, 8, 9] {
         var datagram: [UInt8] = [2, 0x22, 2, type == 7 ? 0x22 : 0x23]
         datagram += [UInt8(length >> 8), UInt8(length & 255), 0, 0, type] + octets
@@ -162,10 +162,10 @@ private func readDHCPv6(_ octets: [UInt8]) {
         }
         precondition(message.addresses.count <= min(HeardAddress.ipv6Limit, octets.count / 28))
         precondition(message.addresses.allSatisfy { $0.address.isUsable })
-        memory.record(.dhcpv6(message), at: now)
-        precondition(memory.heard.addresses.allSatisfy(\.isIPv6Lease))
+        tracker.record(.dhcpv6(message), at: now)
+        precondition(tracker.heard.addresses.allSatisfy(\.isIPv6Lease))
         var guest = HostGuest(vmid: 100, kind: .qemu, settings: [:], isRunning: true)
-        guest.heard = ["net0": memory.heard]
+        guest.heard = ["net0": tracker.heard]
         passToAgent(.guest(guest))
     }
 }
@@ -174,8 +174,8 @@ private func readDHCPv6(_ octets: [UInt8]) {
 private func hearOnBridge(_ octets: [UInt8]) {
     guard let frame = ARPFrame(octets[...]) else { return }
     precondition(octets.count >= ARPFrame.octets && !frame.mac.isMulticast)
-    let heard = HostFrame.heard([
-        "vmbr0": [BridgeSighting(frame.sender, mac: frame.mac, isReply: frame.asker != nil)]
+    let heard = HostFrame.arpSightings([
+        "vmbr0": [BridgeSighting(frame.sender, mac: frame.mac, isReply: frame.replyTarget != nil)]
     ])
     passToAgent(heard)
 }

@@ -154,16 +154,17 @@ fuzz-frame:
 # kernel's lists, 1 guests' configurations, 2 Proxmox's lists, 6 ARP on bridges, 7 router advertisements,
 # 8 DHCPv6.
 fuzz-host: export PART := $(PART)
-FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift Netlink/NetlinkMessages.swift \
-    Netlink/NetlinkSocket.swift Netlink/LinkRequest.swift Links/*.swift Neighbours/Neighbour.swift \
-    OpenVSwitch/OpenVSwitch.swift OpenVSwitch/SwitchedLinks.swift \
-    Topology/ContainerNamespace.swift Files/JSONText.swift Files/ProxmoxLists.swift \
-    Guests/HostGuest.swift Stream/HostFrame.swift Stream/FrameCoding.swift \
-    Stream/LinkCoding.swift Stream/HeardCoding.swift Listening/PortFrame.swift \
-    Listening/PortMemory.swift Listening/HeardList.swift Listening/HeardPort.swift Asking/*.swift \
+FUZZ_HOST := $(addprefix Sources/Observe/HostNetwork/,HostNetworkError.swift \
+    Netlink/NetlinkMessages.swift Netlink/NetlinkSocket.swift Netlink/NetlinkRequest.swift \
+    Links/*.swift Neighbours/Neighbour.swift OpenVSwitch/OpenVSwitch.swift \
+    OpenVSwitch/OVSLinkTable.swift Topology/ContainerNamespace.swift Files/JSONText.swift \
+    Files/ProxmoxLists.swift Guests/HostGuest.swift Stream/HostFrame.swift \
+    Stream/FrameCoding.swift Stream/LinkCoding.swift Stream/HeardCoding.swift \
+    PortCapture/PortFrame.swift PortCapture/PortAddressTracker.swift \
+    PortCapture/HeardAddressTable.swift PortCapture/HeardPort.swift AddressChecks/*.swift \
     Bridges/ARPFrame.swift Bridges/BridgeSighting.swift Stream/BridgeCoding.swift \
-    Stream/SDNCoding.swift Listening/PortLeases.swift Routers/RouterAdvertisement.swift \
-    Stream/RouterCoding.swift Listening/DHCPv6Message.swift Listening/PortIPv6.swift)
+    Stream/SDNCoding.swift PortCapture/PortLeases.swift Routers/RouterAdvertisement.swift \
+    Stream/RouterCoding.swift PortCapture/DHCPv6Message.swift PortCapture/PortIPv6.swift)
 
 .PHONY: fuzz-host
 fuzz-host: fuzz-core

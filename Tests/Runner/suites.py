@@ -14,8 +14,8 @@ QUICK_TARGETS = """
 """.split()
 # The same within another target.
 QUICK_WITHIN = [
-    "GuestObservationTests.AddressChoiceTests",
-    "GuestObservationTests.AddressEndTests",
+    "GuestObservationTests.GuestAddressSelectionTests",
+    "GuestObservationTests.AddressRemovalRuleTests",
     "GuestObservationTests.GuestAdviceTests",
     "GuestObservationTests.HeardIPv6Tests",
     "GuestObservationTests.HomeLifeTests",

@@ -125,5 +125,5 @@ extension KeptSharedSettings: VersionedDocument {
     static let fileName = "shared-settings.json"
 
     /// Always `nil`: this document needs no validation beyond decoding.
-    package var objection: String? { nil }
+    package var validationError: String? { nil }
 }

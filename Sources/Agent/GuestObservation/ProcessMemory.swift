@@ -14,7 +14,7 @@ package enum ProcessMemory {
     }
 
     /// Releases free heap memory, and code pages that are hardly used while idle.
-    static func settle() {
+    static func trimHeapAndCodePages() {
         pipam_memory_trim()
         pipam_memory_forget_code()
     }
@@ -28,21 +28,21 @@ struct MemoryReclaimer {
     /// released only every `polls` polls, since the next one needs it again.
     private static let burst = (guests: 64, polls: 16)
 
-    private var isAtRest = false
+    private var isIdle = false
     private var pollsInBurst = 0
 
     /// Releases memory after a collection, if that is due. A full collection reads a long list,
     /// which fragments the heap even if nothing changed.
     ///
     /// - Parameter changed: how many guests were new or changed.
-    mutating func collected(inFull isFull: Bool, changed: Int) {
+    mutating func releaseIfDue(inFull isFull: Bool, changed: Int) {
         if changed > 0 {
-            isAtRest = false
+            isIdle = false
             pollsInBurst = changed > Self.burst.guests ? pollsInBurst + 1 : 0
             if pollsInBurst % Self.burst.polls == 0 { ProcessMemory.trim() }
         } else if isFull {
-            if isAtRest { ProcessMemory.trim() } else { ProcessMemory.settle() }
-            isAtRest = true
+            if isIdle { ProcessMemory.trim() } else { ProcessMemory.trimHeapAndCodePages() }
+            isIdle = true
         }
     }
 }

@@ -18,7 +18,7 @@ struct Activity: LastingWork {
     let watchDevices: @Sendable () async -> Void
     /// Keeps the address tags of this host's guests right, until the task is cancelled.
     let watchTags: @Sendable () async -> Void
-    let hosts: MemberHosts
+    let hosts: MemberHostReporter
     let publishing: [ReconcilerLoop]
     /// The IPAM servers, which know addresses that others hold.
     let addressServers: [AddressServers.Entry]

@@ -70,7 +70,7 @@ extension Agent {
         let tags = TagWatch(loaded.configuration, stateStore: stateStore, parts: parts)
         return Activity(
             proposer: proposer, watch: watch, hostWatch: hostWatch,
-            otherHosts: otherHosts(loaded.configuration, proposer, at: hostWatch.expectedPath),
+            otherHosts: otherHosts(loaded.configuration, proposer, at: hostWatch.socketPath),
             reviewGuests: { [cluster] in await proposer.run { await cluster.watchAssignment() } },
             watchDevices: {
                 await devices.run(
@@ -80,10 +80,11 @@ extension Agent {
             },
             watchTags: {
                 await tags.run(
-                    changed: stateChanged, picture: { host.picture }, rollbacks: host.drainRollbacks
+                    changed: stateChanged, picture: { host.observed },
+                    rollbacks: host.drainRollbacks
                 )
             },
-            hosts: MemberHosts(stateStore: stateStore, logger: logger),
+            hosts: MemberHostReporter(stateStore: stateStore, logger: logger),
             publishing: try publishingLoops(
                 loaded.configuration, cluster: markingCluster, interim: interim),
             addressServers: try loaded.configuration.makeAddressServers(

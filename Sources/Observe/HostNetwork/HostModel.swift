@@ -7,8 +7,7 @@ import ProxmoxGuests
 struct HostModel {
     /// Proxmox's files as last read.
     var files = GuestFiles()
-    /// Which guests run.
-    var runs = RunStates()
+    var runStates = RunStates()
     private(set) var table = LinkTable.empty
     /// The containers' namespaces, by number.
     private(set) var namespaces: [Int32: ContainerNamespace] = [:]
@@ -21,25 +20,26 @@ struct HostModel {
     /// Every address of the host, on whichever link and in whichever state.
     var allAddresses: Set<IPAddress> = []
     /// The guests whose links changed with the last table.
-    private(set) var replugged: Set<UInt32> = []
+    private(set) var guestsWithChangedLinks: Set<UInt32> = []
     /// The host's network was changed in Proxmox, and the change is not applied yet.
     var hasPendingChanges = false
     /// Containers' interfaces, by VMID; no entry if a container's namespace could not be read.
-    private var insides: [UInt32: [ObservedInterface]] = [:]
+    private var containerInterfaces: [UInt32: [ObservedInterface]] = [:]
     /// VMs' addresses from the neighbour table; none unless the agent asked for them.
-    var neighbours = NeighbourHints()
+    var neighbours = NeighbourAddresses()
     /// A cache of the VMs' NICs, keyed by MAC address, without duplicate MAC addresses; `nil` after
     /// a guest's configuration has changed.
-    var nics: [MACAddress: NeighbourHints.NIC]?
+    var nics: [MACAddress: NeighbourAddresses.NIC]?
 
     /// A guest of this host as it is now; `nil` for any other.
     func guest(_ vmid: UInt32, heard: [String: HeardPort] = [:]) -> HostGuest? {
-        guard let own = files.own[vmid] else { return nil }
-        let isRunning = runs.isRunning(vmid)
+        guard let own = files.localGuests[vmid] else { return nil }
+        let isRunning = runStates.isRunning(vmid)
         return HostGuest(
             vmid: vmid, kind: own.entry.kind, settings: own.settings,
             pool: files.groups.pools[vmid], isRunning: isRunning,
-            inside: isRunning ? insides[vmid] : nil, attachments: attachments[vmid] ?? [:],
+            inside: isRunning ? containerInterfaces[vmid] : nil,
+            attachments: attachments[vmid] ?? [:],
             assigned: own.assigned, neighbours: neighbours.addresses[vmid] ?? [:], heard: heard)
     }
 
@@ -68,7 +68,7 @@ struct HostModel {
 
     /// The ports of a VM of this host that the kernel has.
     func taps(of vmid: UInt32) -> [PortListeners.Tap] {
-        guard let own = files.own[vmid], own.entry.kind == .qemu, hasInterfaces(vmid) else {
+        guard let own = files.localGuests[vmid], own.entry.kind == .qemu, hasInterfaces(vmid) else {
             return []
         }
         return GuestConfiguration(own.settings, kind: .qemu).interfaces.compactMap { interface in
@@ -79,9 +79,8 @@ struct HostModel {
         }
     }
 
-    /// The containers' namespaces that could not be read.
-    var unseenNamespaces: Set<Int32> {
-        Set(namespaces.filter { insides[$0.value.vmid] == nil }.keys)
+    var unreadableNamespaces: Set<Int32> {
+        Set(namespaces.filter { containerInterfaces[$0.value.vmid] == nil }.keys)
     }
 
     /// Whether the kernel has interfaces of the guest.
@@ -93,7 +92,7 @@ struct HostModel {
     /// namespaces that have to be read.
     mutating func apply(_ new: LinkTable) -> (guests: Set<UInt32>, namespaces: Set<Int32>) {
         let concerned = new.changedGuests(since: table)
-        replugged = concerned
+        guestsWithChangedLinks = concerned
         guard !concerned.isEmpty else { return ([], []) }
         table = new
         // 0 stands for the links that belong to no guest.
@@ -113,7 +112,7 @@ struct HostModel {
         let namespaces = ContainerNamespace.all(in: new)
         let unknown = namespaces.filter { self.namespaces[$0.key] != $0.value }
         for (number, former) in self.namespaces where namespaces[number] != former {
-            insides[former.vmid] = nil
+            containerInterfaces[former.vmid] = nil
         }
         self.namespaces = namespaces
         return (changed, Set(unknown.keys))
@@ -122,8 +121,10 @@ struct HostModel {
     /// Stores a container's interfaces, `nil` if they could not be read. Returns the container's
     /// VMID if they changed.
     mutating func apply(_ interfaces: [ObservedInterface]?, in number: Int32) -> UInt32? {
-        guard let vmid = namespaces[number]?.vmid, insides[vmid] != interfaces else { return nil }
-        insides[vmid] = interfaces
+        guard let vmid = namespaces[number]?.vmid, containerInterfaces[vmid] != interfaces else {
+            return nil
+        }
+        containerInterfaces[vmid] = interfaces
         return vmid
     }
 }

@@ -34,38 +34,38 @@ package final class HostObserver {
     private let scanner = BridgeScanner()
     private let routers = RouterListeners()
     /// The VMs that `ports` was last told to listen to.
-    private var listened: Set<UInt32> = []
+    private var capturedVMs: Set<UInt32> = []
     private var model = HostModel()
     private var changes = LinkChanges()
     /// The last error of the kernel; `nil` after links were listed successfully.
-    private var problem: String?
+    private var kernelError: String?
 
     private var nextFilePoll = ContinuousClock.now
     private var lastFilePoll = ContinuousClock.now
-    private var linkBudget = PollBudget()
+    private var linkBudget = CPUBudget()
     /// Links are not listed before this moment, after an error.
-    private var nextAttempt = ContinuousClock.now
+    private var nextLinkDumpRetry = ContinuousClock.now
     /// When links are listed even if no event asks for it.
-    private var nextCheck = ContinuousClock.now
+    private var nextPeriodicLinkDump = ContinuousClock.now
     private var nextHeartbeat = ContinuousClock.now
-    private var nextRound = ContinuousClock.now
-    private var rounds = 0
+    private var nextGuestPoll = ContinuousClock.now
+    private var guestPollCount = 0
     private var hasPolledNeighbours = false
 
     /// How often Proxmox's files are read: no event reports changes made on other hosts.
     private static let fileInterval = Duration.seconds(1)
     /// The shortest time between two reads of these files, however much is written on this host.
-    private static let filePause = Duration.milliseconds(100)
+    private static let minimumFileInterval = Duration.milliseconds(100)
     /// The heartbeat interval. After six times as long in silence, the agent assumes a hang.
     private static let heartbeatInterval = Duration.seconds(5)
     /// How often guests without interfaces are checked: no event shows that they start or stop.
-    private static let roundInterval = Duration.seconds(15)
+    private static let guestPollInterval = Duration.seconds(15)
     /// Guests with interfaces are checked in every fourth round, since they cause events.
-    private static let roundsForAll = 4
+    private static let pollsPerFullCheck = 4
     /// How long after events the links are listed, to confirm what the events said.
-    private static let checkPause = Duration.seconds(5)
+    private static let linkDumpDelayAfterEvents = Duration.seconds(5)
     /// The longest time without a list: a bridge that stops filtering VLANs causes no event.
-    private static let checkInterval = Duration.seconds(300)
+    private static let linkDumpInterval = Duration.seconds(300)
     private static let retryInterval = Duration.seconds(1)
 
     /// Opens the sockets. Throws if the kernel refuses one, or the agent's cannot be created.
@@ -75,14 +75,14 @@ package final class HostObserver {
         kernel = try NetlinkSocket()
         ports = try PortListeners()
         server = try FrameServer(path: settings.socketPath)
-        changes.isIncomplete = true
+        changes.hasLostEvents = true
     }
 
     /// Observes and reports for ever. Throws if the kernel's events cannot be received any more.
     package func run() throws(HostNetworkError) {
         while true {
             let heard = server.wait(
-                until: nextTurn,
+                until: nextDeadline,
                 orFor: [events.descriptor, fileEvents.descriptor, ports.descriptor])
             if heard.contains(ports.descriptor) {
                 let changed = ports.read(at: .now) { frame, tag, port in
@@ -97,38 +97,43 @@ package final class HostObserver {
             if heard.contains(events.descriptor) { try events.drain(into: &changes) }
             if heard.contains(fileEvents.descriptor) {
                 fileEvents.drain()
-                nextFilePoll = min(nextFilePoll, lastFilePoll + Self.filePause)
+                nextFilePoll = min(nextFilePoll, lastFilePoll + Self.minimumFileInterval)
             }
-            turn(at: .now)
-            if server.isOpen { turnToBridges(at: .now) }
+            runPass(at: .now)
+            if server.hasInitialState { pollBridges(at: .now) }
             server.serve(
-                guests: { self.model.files.own.keys.sorted() },
-                others: { self.model.files.others?.keys.sorted() }
+                guests: { self.model.files.localGuests.keys.sorted() },
+                others: { self.model.files.remoteGuests?.keys.sorted() }
             ) { self.frame(for: $0) }
         }
     }
 
-    private var nextTurn: ContinuousClock.Instant {
-        var times = [nextFilePoll, nextHeartbeat, nextRound, nextCheck]
-        if changes.concernsHost || changes.isIncomplete { times.append(nextList) }
-        times += [model.runs.nextPoll, ports.nextTurn, scanner.nextTurn].compactMap(\.self)
+    private var nextDeadline: ContinuousClock.Instant {
+        var times = [nextFilePoll, nextHeartbeat, nextGuestPoll, nextPeriodicLinkDump]
+        if changes.needsLinkDump || changes.hasLostEvents { times.append(earliestLinkDump) }
+        times += [model.runStates.nextPoll, ports.nextDeadline, scanner.nextDeadline].compactMap(
+            \.self)
         return times.min() ?? nextFilePoll
     }
 
     /// The earliest time for the next netlink dump of links, given the retry delay and CPU budget.
-    private var nextList: ContinuousClock.Instant { max(nextAttempt, linkBudget.nextPoll) }
+    private var earliestLinkDump: ContinuousClock.Instant {
+        max(nextLinkDumpRetry, linkBudget.nextPoll)
+    }
 
     /// One pass of the main loop: applies kernel events, runs the due polls, and queues the
     /// changes.
-    private func turn(at now: ContinuousClock.Instant) {
-        if !changes.namespaces.isSubset(of: model.namespaces.keys) { changes.concernsHost = true }
-        if now >= nextCheck {
-            nextCheck = now + Self.checkInterval
-            changes.concernsHost = true
+    private func runPass(at now: ContinuousClock.Instant) {
+        if !changes.namespaces.isSubset(of: model.namespaces.keys) { changes.needsLinkDump = true }
+        if now >= nextPeriodicLinkDump {
+            nextPeriodicLinkDump = now + Self.linkDumpInterval
+            changes.needsLinkDump = true
         }
         if !changes.links.isEmpty { applyEvents(now) }
-        if changes.concernsHost || changes.isIncomplete, now >= nextList { listLinks(now) }
-        if changes.concernsAddresses { listAddresses() }
+        if changes.needsLinkDump || changes.hasLostEvents, now >= earliestLinkDump {
+            dumpLinks(now)
+        }
+        if changes.needsAddressDump { dumpAddresses() }
         if !changes.namespaces.isEmpty { pollContainers() }
         if now >= nextFilePoll {
             nextFilePoll = now + Self.fileInterval
@@ -137,40 +142,40 @@ package final class HostObserver {
         }
         if server.isAskedForNeighbours != hasPolledNeighbours {
             hasPolledNeighbours.toggle()
-            nextRound = now
+            nextGuestPoll = now
         }
-        if now >= nextRound {
-            nextRound = now + Self.roundInterval
+        if now >= nextGuestPoll {
+            nextGuestPoll = now + Self.guestPollInterval
             // The kernel sends no event when a port of Open vSwitch gets another VLAN.
-            if files.hasSwitch { changes.concernsHost = true }
-            rounds += 1
-            for vmid in model.files.own.keys
-            where !model.hasInterfaces(vmid) || rounds % Self.roundsForAll == 0 {
+            if files.isOVSRunning { changes.needsLinkDump = true }
+            guestPollCount += 1
+            for vmid in model.files.localGuests.keys
+            where !model.hasInterfaces(vmid) || guestPollCount % Self.pollsPerFullCheck == 0 {
                 pollProcesses(of: vmid, now)
             }
             // Without events from containers, all of them have to be read.
             changes.namespaces.formUnion(
-                events.hearsContainers ? model.unseenNamespaces : Set(model.namespaces.keys))
+                events.includesContainers ? model.unreadableNamespaces : Set(model.namespaces.keys))
             if server.isAskedForNeighbours { pollNeighbours() }
             listen(to: ports.failedGuests, now)
         }
-        if listened != server.listened {
-            let changed = listened.symmetricDifference(server.listened)
-            listened = server.listened
+        if capturedVMs != server.capturedVMs {
+            let changed = capturedVMs.symmetricDifference(server.capturedVMs)
+            capturedVMs = server.capturedVMs
             routers.isOutdated = true
             listen(to: changed, now)
         }
-        if let portOrders = server.portOrders.take() {
-            for vmid in ports.hold(portOrders, at: now) { server.enqueue(.guest(vmid)) }
+        if let portChecks = server.portChecks.take() {
+            for vmid in ports.setChecks(portChecks, at: now) { server.enqueue(.guest(vmid)) }
         }
-        for vmid in ports.turn(at: now) { server.enqueue(.guest(vmid)) }
-        for vmid in model.runs.due(at: now) { pollProcesses(of: vmid, now) }
+        for vmid in ports.handleTimers(at: now) { server.enqueue(.guest(vmid)) }
+        for vmid in model.runStates.due(at: now) { pollProcesses(of: vmid, now) }
         if now >= nextHeartbeat {
             nextHeartbeat = now + Self.heartbeatInterval
             server.enqueue(.heartbeat)
         }
-        if model.files.isComplete, !server.isOpen {
-            server.isOpen = true
+        if model.files.isComplete, !server.hasInitialState {
+            server.hasInitialState = true
             // Give back the memory that only the start needed.
             pipam_memory_trim()
             pipam_memory_forget_code()
@@ -179,17 +184,19 @@ package final class HostObserver {
 
     /// Advances the ARP scan and the ARP and router advertisement listeners, and queues their
     /// results.
-    private func turnToBridges(at now: ContinuousClock.Instant) {
-        let orders = server.bridgeOrders
+    private func pollBridges(at now: ContinuousClock.Instant) {
+        let request = server.bridgeRequest
         let problem = listeningProblem
-        if scanner.turn(orders.scan, on: model, at: now) { server.enqueue(.scanned) }
+        if scanner.advance(request.scan, on: model, at: now) { server.enqueue(.scanResult) }
         let sender = scanner.sender(at: now)
-        if bridges.turn(orders, in: model.table, scanner: sender, at: now) {
-            server.enqueue(.heard)
+        if bridges.poll(request, in: model.table, scanner: sender, at: now) {
+            server.enqueue(.arpSightings)
         }
         let links = routers.links
-        if routers.turn(isWanted: orders.hearsRouters, on: model, vms: listened, at: now) {
-            server.enqueue(.advertised)
+        if routers.poll(
+            isWanted: request.capturesRouterAdvertisements, on: model, vms: capturedVMs, at: now)
+        {
+            server.enqueue(.routerAdvertisements)
         }
         if routers.links != links { server.enqueue(.routerLinks) }
         if listeningProblem != problem { server.enqueue(.listening) }
@@ -204,47 +211,50 @@ package final class HostObserver {
         let events = changes.links
         changes.links = []
         // The kernel's events say too little about the ports of Open vSwitch.
-        guard !changes.concernsHost, !changes.isIncomplete, !files.hasSwitch, now >= nextList,
-            let table = linkBudget.pay(for: { model.table.after(events) })
+        guard !changes.needsLinkDump, !changes.hasLostEvents, !files.isOVSRunning,
+            now >= earliestLinkDump,
+            let table = linkBudget.charge(for: { model.table.after(events) })
         else {
-            changes.concernsHost = true
+            changes.needsLinkDump = true
             return
         }
         apply(table, now)
-        nextCheck = min(nextCheck, now + Self.checkPause)
+        nextPeriodicLinkDump = min(nextPeriodicLinkDump, now + Self.linkDumpDelayAfterEvents)
     }
 
-    private func listLinks(_ now: ContinuousClock.Instant) {
-        let mustPollInside = changes.isIncomplete
-        changes.concernsHost = false
-        changes.isIncomplete = false
+    private func dumpLinks(_ now: ContinuousClock.Instant) {
+        let mustPollInside = changes.hasLostEvents
+        changes.needsLinkDump = false
+        changes.hasLostEvents = false
         do throws(HostNetworkError) {
-            let table = try linkBudget.pay { () throws(HostNetworkError) in
-                try LinkTable(askedOf: kernel, besides: files.switchDatabase)
+            let table = try linkBudget.charge { () throws(HostNetworkError) in
+                try LinkTable(askedOf: kernel, besides: files.ovsDatabase)
             }
             setKernelError(nil)
             apply(table, now)
-            changes.concernsAddresses = true
+            changes.needsAddressDump = true
             if mustPollInside { changes.namespaces.formUnion(model.namespaces.keys) }
         } catch {
             setKernelError("\(error)")
-            changes.isIncomplete = true
-            nextAttempt = .now + Self.retryInterval
+            changes.hasLostEvents = true
+            nextLinkDumpRetry = .now + Self.retryInterval
         }
     }
 
     private func apply(_ table: LinkTable, _ now: ContinuousClock.Instant) {
         let links = model.hostLinks
         let found = model.apply(table)
-        listen(to: model.replugged, now)
-        if !model.replugged.isEmpty { routers.isOutdated = true }
-        if model.replugged.contains(0), model.hostLinks != links { server.enqueue(.links) }
+        listen(to: model.guestsWithChangedLinks, now)
+        if !model.guestsWithChangedLinks.isEmpty { routers.isOutdated = true }
+        if model.guestsWithChangedLinks.contains(0), model.hostLinks != links {
+            server.enqueue(.links)
+        }
         changes.namespaces.formUnion(found.namespaces)
         // A guest that migrates away loses its configuration before its interfaces. The files are
         // read again, so that the report is not older than that.
         if !found.guests.isEmpty { nextFilePoll = now }
         for vmid in found.guests {
-            model.runs.watch(vmid, from: now)
+            model.runStates.scheduleRechecks(vmid, from: now)
             pollProcesses(of: vmid, now)
             server.enqueue(.guest(vmid))
         }
@@ -252,8 +262,8 @@ package final class HostObserver {
 
     /// Reads the host's own addresses. After an error the old ones stay until links are listed
     /// again.
-    private func listAddresses() {
-        changes.concernsAddresses = false
+    private func dumpAddresses() {
+        changes.needsAddressDump = false
         guard let found = try? kernel.list(.ownAddresses, { LinkAddress($0, namespace: nil) })
         else { return }
         let former = model.hostLinks
@@ -269,11 +279,11 @@ package final class HostObserver {
     private func listen(to vmids: some Sequence<UInt32>, _ now: ContinuousClock.Instant) {
         let problem = ports.problem
         for vmid in vmids {
-            let taps = listened.contains(vmid) ? model.taps(of: vmid) : []
+            let taps = capturedVMs.contains(vmid) ? model.taps(of: vmid) : []
             if ports.listen(on: taps, attached: model.attachments[vmid] ?? [:], of: vmid, at: now) {
                 server.enqueue(.guest(vmid))
                 // The port has forgotten what it heard, and a claim may come at any moment.
-                bridges.readInNextTurn()
+                bridges.forceNextRead()
             }
         }
         if ports.problem != problem { server.enqueue(.listening) }
@@ -287,10 +297,10 @@ package final class HostObserver {
             // If the namespace cannot be read, the container's interfaces are unknown, and the list
             // of links shows whether the container still exists.
             let interfaces = try? container.poll(with: kernel)
-            if interfaces == nil { changes.concernsHost = true }
+            if interfaces == nil { changes.needsLinkDump = true }
             if let vmid = model.apply(interfaces, in: number) { server.enqueue(.guest(vmid)) }
         }
-        if events.ownNumber == nil { events.ownNumber = try? kernel.ownNumber() }
+        if events.ownNamespaceID == nil { events.ownNamespaceID = try? kernel.ownNamespaceID() }
     }
 
     private func pollNeighbours() {
@@ -302,12 +312,13 @@ package final class HostObserver {
         // Watch before reading, so that no change between the two is missed.
         if let node = model.files.node { fileEvents.watch(files.guestFolders(of: node)) }
         let former = model.files.problem
-        let changes = model.files.poll(at: files, withOthers: server.isAskedForOthers, now: now)
+        let changes = model.files.poll(
+            at: files, withOthers: server.isAskedForRemoteGuests, now: now)
         if !changes.guests.isEmpty { model.nics = nil }
         listen(to: changes.guests, now)
-        if changes.changesPlaces { server.enqueue(.places) }
-        if changes.changesZones { server.enqueue(.zones) }
-        if changes.changesSDN {
+        if changes.haveLocationsChanged { server.enqueue(.locations) }
+        if changes.haveZonesChanged { server.enqueue(.zones) }
+        if changes.hasSDNChanged {
             server.enqueue(.sdnLayout)
             server.enqueue(.sdnEntries)
         }
@@ -316,36 +327,36 @@ package final class HostObserver {
             server.enqueue(.links)
         }
         for vmid in changes.guests {
-            if model.files.own[vmid] == nil {
-                model.runs.forget(vmid)
+            if model.files.localGuests[vmid] == nil {
+                model.runStates.forget(vmid)
             } else {
                 pollProcesses(of: vmid, now)
             }
             server.enqueue(.guest(vmid))
         }
-        for vmid in changes.others { server.enqueue(ofOther: vmid) }
+        for vmid in changes.remoteGuests { server.enqueue(ofOther: vmid) }
         if model.files.problem != former { server.enqueue(.heartbeat) }
     }
 
     private func pollProcesses(of vmid: UInt32, _ now: ContinuousClock.Instant) {
         // A guest that is migrating to or from this host has no configuration here, and is not
         // reported.
-        let kind = model.files.own[vmid]?.entry.kind
-        guard let kind else { return model.runs.forget(vmid) }
-        let hasChanged = model.runs.record(
+        let kind = model.files.localGuests[vmid]?.entry.kind
+        guard let kind else { return model.runStates.forget(vmid) }
+        let hasChanged = model.runStates.record(
             vmid, hasProcesses: files.hasProcesses(vmid, kind),
             hasInterfaces: model.hasInterfaces(vmid), at: now)
         guard hasChanged else { return }
         // The lock says why a guest starts or stops, and the list may be a second late. At the
         // first poll, all files were just read.
-        if server.isOpen, model.files.readAgain(vmid, at: files) { model.nics = nil }
+        if server.hasInitialState, model.files.readAgain(vmid, at: files) { model.nics = nil }
         server.enqueue(.guest(vmid))
     }
 
     /// Records or clears the kernel error, and reports a change to the clients in a heartbeat.
     private func setKernelError(_ problem: String?) {
-        guard problem != self.problem else { return }
-        self.problem = problem
+        guard problem != self.kernelError else { return }
+        self.kernelError = problem
         server.enqueue(.heartbeat)
     }
 
@@ -356,7 +367,7 @@ package final class HostObserver {
         var heard = ports.heard(of: vmid)
         for (key, port) in heard where port.addresses.contains(where: { $0.otherMAC != nil }) {
             heard[key]?.filtersMACs = files.filtersMACs(
-                of: vmid, nic: model.files.own[vmid]?.settings[key] ?? "")
+                of: vmid, nic: model.files.localGuests[vmid]?.settings[key] ?? "")
         }
         return heard
     }
@@ -364,7 +375,7 @@ package final class HostObserver {
     private func frame(for topic: FrameServer.Topic) -> HostFrame? {
         switch topic {
         case .begin: .begin(node: model.files.node ?? "")
-        case .places: .places(model.files.places)
+        case .locations: .locations(model.files.locations)
         case .zones: .zones(model.files.groups.zones)
         case .sdnLayout: model.files.sdn.layout.map(HostFrame.sdnLayout)
         case .sdnEntries: model.files.sdn.entries.map(HostFrame.sdnEntries)
@@ -373,13 +384,13 @@ package final class HostObserver {
             model.guest(vmid, heard: heard(of: vmid)).map(HostFrame.guest)
                 ?? .departed(vmid: vmid)
         case .listening: .listening(problem: listeningProblem ?? "")
-        case .heard: .heard(bridges.heard)
-        case .advertised: .advertised(routers.heard)
+        case .arpSightings: .arpSightings(bridges.sightings)
+        case .routerAdvertisements: .routerAdvertisements(routers.advertisements)
         case .routerLinks: .routerLinks(routers.links)
-        case .scanned: scanner.result.map(HostFrame.scanned)
-        case .other(let vmid): model.files.other(vmid, in: files)
+        case .scanResult: scanner.result.map(HostFrame.scanResult)
+        case .remoteGuest(let vmid): model.files.remoteGuestFrame(vmid, in: files)
         case .complete: .complete
-        case .heartbeat: .heartbeat(problem: model.files.problem ?? problem ?? "")
+        case .heartbeat: .heartbeat(problem: model.files.problem ?? kernelError ?? "")
         }
     }
 }

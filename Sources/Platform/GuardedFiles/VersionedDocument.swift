@@ -9,7 +9,7 @@ package protocol VersionedDocument: Codable, Sendable {
     /// The version that the file has.
     var version: Int { get }
     /// What is wrong with the content; `nil` if nothing is.
-    var objection: String? { get }
+    var validationError: String? { get }
 }
 
 extension VersionedDocument {
@@ -46,7 +46,9 @@ extension VersionedDocument {
         } catch {
             throw .damaged(path: path, reason: "a field is missing or wrong", remedy: remedy)
         }
-        if let objection { throw .damaged(path: path, reason: objection, remedy: remedy) }
+        if let validationError {
+            throw .damaged(path: path, reason: validationError, remedy: remedy)
+        }
     }
 
     /// Reads the file of that name; `nil` if there is none.

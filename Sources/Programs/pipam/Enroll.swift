@@ -37,9 +37,9 @@ struct Enroll: AsyncParsableCommand {
             var options = Enrolment.Options()
             options.isDryRun = dryRun
             options.foundsCluster = newCluster
-            options.needsShared = ifShared
+            options.needsSharedDirectory = ifShared
             options.rotatesCA = rotateCA
-            options.forgotten = forget
+            options.nodeToForget = forget
             do {
                 let report = try await Enrolment.run(
                     path: common.config, environment: common.environment, options,
@@ -55,7 +55,7 @@ struct Enroll: AsyncParsableCommand {
 
     private func text(_ report: EnrolmentReport) -> String {
         let start = dryRun ? "would have: " : ""
-        let lines = report.done.isEmpty ? ["nothing to do"] : report.done.map { start + $0 }
+        let lines = report.actions.isEmpty ? ["nothing to do"] : report.actions.map { start + $0 }
         return lines.map { $0 + "\n" }.joined()
     }
 }

@@ -8,20 +8,20 @@ import Testing
     @Test func theAnswerWaitsForTheElectionAndForNewGuests() async {
         let requests = CollectionRequests()
         async let outcome = requests.collect()
-        while !requests.isAskedFor { await Task.yield() }
+        while !requests.hasWaiters { await Task.yield() }
         var waiters = CollectionWaiters()
         var collection = Proxmox.Collection()
         collection.endsFullCollection = true
-        waiters.begin(for: requests, in: .only(["pve1"]))
+        waiters.adoptCallers(from: requests, in: .only(["pve1"]))
         waiters.record(collection, changed: [])
         #expect(waiters.needsRepeat(in: .cluster) && !waiters.isSatisfied(in: .cluster))
-        waiters.begin(for: requests, in: .cluster)
+        waiters.adoptCallers(from: requests, in: .cluster)
         for awaitsGuests in [true, false] {
             collection.awaitsGuests = awaitsGuests
             waiters.record(collection, changed: [])
             #expect(waiters.isSatisfied(in: .cluster) != awaitsGuests)
         }
-        waiters.answer(nil)
+        waiters.resumeAll(nil)
         #expect(await outcome == nil)
     }
 }

@@ -47,9 +47,9 @@ import Testing
 
     @Test mutating func pausesGrowUntilTheSilentDeviceIsHeard() {
         #expect(rounds(in: 0..<1_000, answering: 1) == [0, 10, 50, 210, 850])
-        schedule.resetBackoff(devices[0].mac, heardAt: address)
+        schedule.resetBackoff(devices[0].mac, lastMessageAt: address)
         #expect(rounds(in: 1_000..<1_010, answering: 1).isEmpty)
-        schedule.resetBackoff(devices[1].mac, heardAt: address)
+        schedule.resetBackoff(devices[1].mac, lastMessageAt: address)
         #expect(rounds(in: 1_010..<1_020, answering: 1) == [1_010])
     }
 

@@ -6,7 +6,7 @@ import Testing
 
 /// The block in a guest's notes.
 @Suite struct GuestNotesTests {
-    private func block(_ content: String) -> GuestNotes.Reading {
+    private func block(_ content: String) -> GuestNotes.ParseResult {
         GuestNotes.read("# web1\n\n```pipam\n\(content)\n```\n")
     }
 
@@ -36,7 +36,7 @@ import Testing
             .init(network: try #require(CIDR("10.0.0.0/8")), domain: domain),
             .init(network: try #require(CIDR("192.168.0.0/16")), domain: lab),
         ]
-        #expect(reading == GuestNotes.Reading(settings: expected))
+        #expect(reading == GuestNotes.ParseResult(settings: expected))
     }
 
     @Test func spacesOfAWebPageAreSpaces() {
@@ -69,7 +69,7 @@ import Testing
         "checked with pipam: no problems", "pipam: not hidden", "pipam: do not change DNS",
     ])
     func noBlockIsFound(notes: String) {
-        #expect(GuestNotes.read(notes) == GuestNotes.Reading())
+        #expect(GuestNotes.read(notes) == GuestNotes.ParseResult())
     }
 
     /// To their author these notes look right, and the guest must not be published because of them.
@@ -280,6 +280,6 @@ import Testing
             let notes = "```pipam\nname = \"n\(number)\"\n```\n\(padding)"
             #expect(reader.read(notes).settings.name == "n\(number)")
         }
-        #expect(reader.read("no block") == GuestNotes.Reading())
+        #expect(reader.read("no block") == GuestNotes.ParseResult())
     }
 }

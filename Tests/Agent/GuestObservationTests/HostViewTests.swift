@@ -9,18 +9,18 @@ import Testing
 /// When the host's view of its guests counts, and when that of the API.
 @Suite struct HostViewTests {
     private static let start = ContinuousClock.now
-    private static let guest = HostReportTests.container(inside: ["10.0.0.5/24"])
+    private static let guest = GuestReportBuilderTests.container(inside: ["10.0.0.5/24"])
     private static let picture: [HostFrame] = [
-        .begin(node: "pve1"), .places(GuestPlaces(nodes: [200: "pve1"], isCertain: true)),
+        .begin(node: "pve1"), .locations(GuestLocations(nodes: [200: "pve1"], hasQuorum: true)),
         .guest(guest), .complete,
     ]
 
     @Test func halfAPictureCountsForNothing() {
         var values = HostView.Values()
         values.apply(.frames(Array(Self.picture.dropLast())), at: Self.start)
-        #expect(!values.isAuthority(at: Self.start) && values.changed.isEmpty)
+        #expect(!values.isAuthoritative(at: Self.start) && values.changed.isEmpty)
         values.apply(.frames([.complete]), at: Self.start)
-        #expect(values.isAuthority(at: Self.start) && values.changed == [200])
+        #expect(values.isAuthoritative(at: Self.start) && values.changed == [200])
     }
 
     @Test func theAPIStepsInAfterThirtySeconds() {
@@ -28,10 +28,10 @@ import Testing
         values.apply(.frames(Self.picture), at: Self.start)
         values.apply(.ended(reason: "gone"), at: Self.start + .seconds(1))
         // Until then the view stays as it was.
-        #expect(values.isAuthority(at: Self.start + .seconds(29)))
-        #expect(values.picture.guests == [200: Self.guest])
-        #expect(!values.isAuthority(at: Self.start + .seconds(30)))
-        #expect(values.silence == "gone")
+        #expect(values.isAuthoritative(at: Self.start + .seconds(29)))
+        #expect(values.observed.guests == [200: Self.guest])
+        #expect(!values.isAuthoritative(at: Self.start + .seconds(30)))
+        #expect(values.disconnectReason == "gone")
     }
 
     @Test func aNewPictureReplacesTheOldOneAtItsEnd() {
@@ -40,9 +40,9 @@ import Testing
         values.changed = []
         values.apply(.ended(reason: "gone"), at: Self.start)
         values.apply(.frames([.begin(node: "pve1")]), at: Self.start)
-        #expect(values.picture.guests.count == 1)
+        #expect(values.observed.guests.count == 1)
         values.apply(.frames([.complete]), at: Self.start)
-        #expect(values.picture.guests.isEmpty && values.changed == [200])
+        #expect(values.observed.guests.isEmpty && values.changed == [200])
     }
 
     /// Each step has the guest's tags, after "+" if it runs. Its snapshot has the tag "a".
@@ -73,8 +73,8 @@ import Testing
         let later = Self.start + .seconds(40)
         values.apply(.frames([.heartbeat(problem: ""), .guest(Self.guest)]), at: later)
         #expect(values.isQuiet(in: mine, at: later))
-        let places = GuestPlaces(nodes: [200: "pve1", 201: "pve2"], isCertain: true)
-        values.apply(.frames([.places(places)]), at: later)
+        let places = GuestLocations(nodes: [200: "pve1", 201: "pve2"], hasQuorum: true)
+        values.apply(.frames([.locations(places)]), at: later)
         #expect(!values.isQuiet(in: mine, at: later))
         let last = later + .seconds(30)
         values.apply(.frames([.heartbeat(problem: "")]), at: last)
@@ -85,12 +85,12 @@ import Testing
 
     @Test func containersThatTheHostSeesAreNotAsked() {
         let view = HostView()
-        #expect(view.seenContainers(at: .now) == [])
+        #expect(view.containersWithAddresses(at: .now) == [])
         view.apply(.frames(Self.picture))
-        #expect(view.seenContainers(at: .now) == [200])
-        #expect(view.seenContainers(at: .now + .seconds(31)) == [])
-        view.apply(.frames([.guest(HostReportTests.container(inside: nil))]))
-        #expect(view.seenContainers(at: .now) == [])
+        #expect(view.containersWithAddresses(at: .now) == [200])
+        #expect(view.containersWithAddresses(at: .now + .seconds(31)) == [])
+        view.apply(.frames([.guest(GuestReportBuilderTests.container(inside: nil))]))
+        #expect(view.containersWithAddresses(at: .now) == [])
     }
 
     /// The API's lists lack the new interface, and the guest agent knows its address.
@@ -99,23 +99,23 @@ import Testing
         let view = HostView()
         view.apply(.frames(Self.picture))
         view.apply(.frames([.guest(vm), .guest(Self.guest)]))
-        #expect(view.drainPlugged() == [])
+        #expect(view.drainVMsToPoll() == [])
         vm.attachments["net1"] = Attachment(bridge: "vmbr0", vlan: nil, uplinks: [], path: [])
         view.apply(.frames([.guest(vm)]))
-        #expect(view.drainPlugged() == [100])
+        #expect(view.drainVMsToPoll() == [100])
         view.apply(.frames([.guest(vm)]))
-        #expect(view.drainPlugged() == [])
+        #expect(view.drainVMsToPoll() == [])
         // Proxmox writes the configuration after it has made the interface.
         vm.settings["net1"] = "virtio=BC:24:11:00:00:02,bridge=vmbr0"
         view.apply(.frames([.guest(vm)]))
-        #expect(view.drainPlugged() == [100])
+        #expect(view.drainVMsToPoll() == [100])
     }
 
     @Test func findingsAreAcceptedOnceAndNotFromASilentHost() {
         var values = HostView.Values()
         values.apply(.frames(Self.picture), at: Self.start)
-        #expect(values.drainFindings(besides: [], at: Self.start)?.facts.map(\.vmid) == [200])
-        #expect(values.drainFindings(besides: [], at: Self.start)?.facts.count == 0)
-        #expect(values.drainFindings(besides: [200], at: Self.start + .seconds(31)) == nil)
+        #expect(values.drainObservations(besides: [], at: Self.start)?.facts.map(\.vmid) == [200])
+        #expect(values.drainObservations(besides: [], at: Self.start)?.facts.count == 0)
+        #expect(values.drainObservations(besides: [200], at: Self.start + .seconds(31)) == nil)
     }
 }

@@ -124,12 +124,12 @@ import Zones
         var host = try host("pve1", alone, hasAPI: true)
         let view = host.view
         try await host.read(owner: "pve1")
-        #expect(!view.drainMissing())
+        #expect(!view.drainHasMissingGuests())
         try await host.read(owner: nil)
         try await host.read(owner: nil)
-        #expect(view.drainMissing())
-        view.withValues { $0.changesPlaces = true }
+        #expect(view.drainHasMissingGuests())
+        view.withValues { $0.haveLocationsChanged = true }
         try await host.read(owner: nil)
-        #expect(!view.drainMissing())
+        #expect(!view.drainHasMissingGuests())
     }
 }

@@ -16,7 +16,7 @@ struct MovingHost: ~Copyable {
     private let directory: TemporaryDirectory
     let view = HostView()
     private let watch: HostWatch
-    private var progress = HostWatch.Progress()
+    private var progress = HostWatch.LoopState()
     private var model = HostModel()
     private var events: ArraySlice<String>
     private var version = 0
@@ -112,26 +112,26 @@ struct MovingHost: ~Copyable {
 
     /// Passes the observer's report to the agent, which acts on it.
     private mutating func sendReport() async throws {
-        _ = model.runs.record(
+        _ = model.runStates.record(
             105, hasProcesses: false, hasInterfaces: model.hasInterfaces(105), at: .now)
         view.apply(
             .frames([
                 model.guest(105).map(HostFrame.guest) ?? .departed(vmid: 105),
-                .places(model.files.places),
+                .locations(model.files.locations),
             ]))
-        _ = await watch.turn(&progress)
+        _ = await watch.reportChanges(&progress)
     }
 
     /// Lets the agent go on without an observer, whose last report was long ago.
     mutating func loseObserver() async {
         view.withValues { $0.apply(.frames([]), at: .now - HostView.Values.timeout) }
         view.apply(.ended(reason: "it does not run"))
-        _ = await watch.turn(&progress)
+        _ = await watch.reportChanges(&progress)
     }
 
     /// Lets the agent review its guests, as after half a minute without changes.
     mutating func review() async {
-        progress.nextReview = .now
-        _ = await watch.turn(&progress)
+        progress.nextLocationCheck = .now
+        _ = await watch.reportChanges(&progress)
     }
 }

@@ -25,7 +25,7 @@ import Testing
         var depths: [CollectionDepth] = []
         for seconds in stride(from: 0, through: 60, by: 2) {
             let now = start + .seconds(seconds)
-            depths.append(schedule.next(at: now, in: mine, isAskedFor: false) { false })
+            depths.append(schedule.next(at: now, in: mine, hasWaiters: false) { false })
             // The first collection takes 10 s.
             schedule.record(seconds == 10 || seconds > 30 ? Self.ended() : Collection())
             #expect(schedule.nextPoll(after: now) == now + .seconds(2))
@@ -38,7 +38,7 @@ import Testing
         var schedule = schedule()
         func isFull(at seconds: Int) -> Bool {
             schedule.next(
-                at: start + .seconds(seconds), in: mine, isAskedFor: false, isQuiet: seconds > 0
+                at: start + .seconds(seconds), in: mine, hasWaiters: false, isQuiet: seconds > 0
             ) { false } == .full
         }
         #expect(isFull(at: 0))
@@ -52,20 +52,20 @@ import Testing
 
     @Test func aGuestThatVanishedIsCheckedAtOnceAndOnce() {
         var schedule = schedule()
-        #expect(schedule.next(at: start, in: mine, isAskedFor: false) { false } == .full)
+        #expect(schedule.next(at: start, in: mine, hasWaiters: false) { false } == .full)
         schedule.record(Self.ended())
         let later = start + .seconds(4)
-        #expect(schedule.next(at: later, in: mine, isAskedFor: false) { false } == .changes)
+        #expect(schedule.next(at: later, in: mine, hasWaiters: false) { false } == .changes)
         var collection = Collection()
         collection.missesGuests = true
         schedule.record(collection)
         #expect(schedule.nextPoll(after: later) == later)
-        #expect(schedule.next(at: later, in: mine, isAskedFor: false) { false } == .full)
+        #expect(schedule.next(at: later, in: mine, hasWaiters: false) { false } == .full)
         #expect(schedule.nextPoll(after: later) == later + .seconds(2), "while it goes on")
         schedule.record(Self.ended())
         let last = later + .seconds(2)
         #expect(schedule.nextPoll(after: later) == last)
-        #expect(schedule.next(at: last, in: mine, isAskedFor: false) { false } == .changes)
+        #expect(schedule.next(at: last, in: mine, hasWaiters: false) { false } == .changes)
     }
 
     /// While the host reports on its guests, Proxmox is asked only about these until something
@@ -74,7 +74,7 @@ import Testing
         var schedule = schedule()
         func next(_ seconds: Int, isQuiet: Bool) -> CollectionDepth {
             schedule.next(
-                at: start + .seconds(seconds), in: mine, isAskedFor: false, isQuiet: isQuiet
+                at: start + .seconds(seconds), in: mine, hasWaiters: false, isQuiet: isQuiet
             ) { false }
         }
         #expect(next(0, isQuiet: false) == .full)
@@ -89,57 +89,57 @@ import Testing
 
     @Test func theListIsLeftToWhoeverReportsOnChanges() {
         var schedule = schedule()
-        #expect(schedule.next(at: start, in: mine, isAskedFor: false) { true } == .full)
+        #expect(schedule.next(at: start, in: mine, hasWaiters: false) { true } == .full)
         schedule.record(Self.ended())
         let later = start + .seconds(2)
-        #expect(schedule.next(at: later, in: mine, isAskedFor: false) { true } == .due)
-        #expect(schedule.next(at: later, in: mine, isAskedFor: false) { false } == .changes)
+        #expect(schedule.next(at: later, in: mine, hasWaiters: false) { true } == .due)
+        #expect(schedule.next(at: later, in: mine, hasWaiters: false) { false } == .changes)
         let other = CollectionScope.allBut(["pve2"])
         let last = start + .seconds(6)
-        #expect(schedule.next(at: last, in: other, isAskedFor: false) { true } == .changes)
-        #expect(schedule.next(at: last, in: other, isAskedFor: true) { true } == .full)
+        #expect(schedule.next(at: last, in: other, hasWaiters: false) { true } == .changes)
+        #expect(schedule.next(at: last, in: other, hasWaiters: true) { true } == .full)
     }
 
     @Test func aLongerListIsReadLessOften() {
         var schedule = schedule()
-        #expect(schedule.next(at: start, in: mine, isAskedFor: false) { false } == .full)
+        #expect(schedule.next(at: start, in: mine, hasWaiters: false) { false } == .full)
         schedule.record(Self.ended(octets: 3 << 20))
         #expect(schedule.listInterval == .seconds(2), "10,000 guests")
         schedule.record(Self.ended(octets: 20 << 20))
         #expect(schedule.listInterval == .seconds(10))
         let now = start + .seconds(12)
-        #expect(schedule.next(at: now, in: mine, isAskedFor: false) { false } == .changes)
+        #expect(schedule.next(at: now, in: mine, hasWaiters: false) { false } == .changes)
         #expect(
-            schedule.next(at: now + .seconds(2), in: mine, isAskedFor: false) { false } == .due)
+            schedule.next(at: now + .seconds(2), in: mine, hasWaiters: false) { false } == .due)
         #expect(
-            schedule.next(at: now + .seconds(10), in: mine, isAskedFor: false) { false }
+            schedule.next(at: now + .seconds(10), in: mine, hasWaiters: false) { false }
                 == .changes)
     }
 
     /// A change waits for one interval of the list, and not for two collections.
     @Test func aListThatIsDueAMomentLaterIsWaitedFor() {
         var schedule = schedule()
-        #expect(schedule.next(at: start, in: mine, isAskedFor: false) { false } == .full)
+        #expect(schedule.next(at: start, in: mine, hasWaiters: false) { false } == .full)
         schedule.record(Self.ended(octets: 5 << 20))
         var now = start + .seconds(4)
-        #expect(schedule.next(at: now, in: mine, isAskedFor: false) { false } == .changes)
+        #expect(schedule.next(at: now, in: mine, hasWaiters: false) { false } == .changes)
         for _ in 1...3 {
             #expect(schedule.nextPoll(after: now) == now + .seconds(2.5))
             now += .seconds(2.5)
-            #expect(schedule.next(at: now, in: mine, isAskedFor: false) { false } == .changes)
+            #expect(schedule.next(at: now, in: mine, hasWaiters: false) { false } == .changes)
         }
         schedule.record(Self.ended(octets: 20 << 20))
         #expect(
-            schedule.next(at: now + .seconds(4), in: mine, isAskedFor: false) { false } == .changes)
+            schedule.next(at: now + .seconds(4), in: mine, hasWaiters: false) { false } == .changes)
         #expect(schedule.nextPoll(after: now + .seconds(4)) == now + .seconds(6))
     }
 
     @Test func whatFailedIsTriedAgainAtOnce() {
         var schedule = schedule()
-        #expect(schedule.next(at: start, in: mine, isAskedFor: false) { false } == .full)
-        schedule.fail()
+        #expect(schedule.next(at: start, in: mine, hasWaiters: false) { false } == .full)
+        schedule.recordFailure()
         let next = start + .seconds(2)
-        #expect(schedule.next(at: next, in: mine, isAskedFor: false) { false } == .full)
+        #expect(schedule.next(at: next, in: mine, hasWaiters: false) { false } == .full)
     }
 
     // MARK: Notices

@@ -14,13 +14,13 @@ import Testing
 
     @Test func codeThatIsNotNeededIsGivenBackAndComesBack() throws {
         let before = try fileKilobytes()
-        ProcessMemory.settle()
+        ProcessMemory.trimHeapAndCodePages()
         let after = try fileKilobytes()
         #expect(after < before)
         // Code and relocated data still work.
         #expect(String(describing: Date(timeIntervalSince1970: 0)).contains("1970"))
         var memory = MemoryReclaimer()
-        for changed in [1, 0, 0, 1_000] { memory.collected(inFull: true, changed: changed) }
+        for changed in [1, 0, 0, 1_000] { memory.releaseIfDue(inFull: true, changed: changed) }
         #expect(try fileKilobytes() > 0)
     }
 }

@@ -22,12 +22,12 @@ import Testing
 
     private func changes(_ reports: [GuestReport], gone: [GuestID] = []) -> ProposedChanges {
         ProposedChanges(
-            reports, beside: Findings(time: .now, gone: gone), assignment: .everything,
+            reports, beside: Observations(time: .now, gone: gone), assignment: .everything,
             state: ReplicatedState())
     }
 
     private func reported(_ changes: ProposedChanges) -> [GuestReport] {
-        changes.portions.flatMap(\.self).flatMap { body -> [GuestReport] in
+        changes.batches.flatMap(\.self).flatMap { body -> [GuestReport] in
             guard case .reportGuests(let reports) = body else { return [] }
             return reports
         }
@@ -41,7 +41,7 @@ import Testing
     @Test func longNotesInChineseOnEveryGuest() throws {
         let reports = try reports(200, notes: String(repeating: "\u{7db2}\u{7ad9}", count: 8_000))
         let changes = changes(reports)
-        #expect(changes.portions.allSatisfy { octets($0) <= StateStore.maximumOctets })
+        #expect(changes.batches.allSatisfy { octets($0) <= StateStore.maximumOctets })
         #expect(reported(changes) == reports)
         #expect(changes.changed == reports.map(\.guest.id))
         #expect(changes.problems.isEmpty)
@@ -49,8 +49,8 @@ import Testing
 
     @Test func shortNotesGoInFewPortions() throws {
         let changes = changes(try reports(600, notes: "a web server"))
-        #expect(changes.portions.count == 3)
-        #expect(changes.portions.allSatisfy { $0.count == 1 })
+        #expect(changes.batches.count == 3)
+        #expect(changes.batches.allSatisfy { $0.count == 1 })
     }
 
     @Test func aGuestThatFitsNoEntryHoldsNobodyBack() throws {
@@ -68,6 +68,6 @@ import Testing
         let gone = try reports(300, notes: "").map(\.guest.id)
         let changes = changes([], gone: gone)
         #expect(changes.gone.map(\.id) == gone)
-        #expect(changes.portions.allSatisfy { octets($0) <= StateStore.maximumOctets })
+        #expect(changes.batches.allSatisfy { octets($0) <= StateStore.maximumOctets })
     }
 }

@@ -61,7 +61,7 @@ struct Transcript {
     {
         try host(vmid) { guest in
             guest.isRunning = true
-            guest.inside = guest.kind == .lxc ? [Self.nic(inside)] : nil
+            guest.containerInterfaces = guest.kind == .lxc ? [Self.nic(inside)] : nil
             guest.attachments = [
                 "net0": Attachment(bridge: bridge, vlan: nil, uplinks: [], path: [])
             ]
@@ -71,7 +71,7 @@ struct Transcript {
     mutating func stop(_ vmid: UInt32 = 100) throws {
         try host(vmid) {
             $0.isRunning = false
-            $0.inside = nil
+            $0.containerInterfaces = nil
             $0.attachments = [:]
         }
     }
@@ -89,24 +89,26 @@ struct Transcript {
         guest.runState = .running
         guest.addressProblem = nil
         let report = GuestReport(guest: guest, addresses: .observed)
-        try hear(Findings(time: now, facts: [.api(report, polledAt: now - .seconds(ago))]))
+        try hear(Observations(time: now, facts: [.api(report, polledAt: now - .seconds(ago))]))
     }
 
     /// The guest's file has moved to another host.
     mutating func move(_ vmid: UInt32 = 100, to node: String) throws {
-        let places = GuestPlaces(nodes: [vmid: node], isCertain: true)
+        let places = GuestLocations(nodes: [vmid: node], hasQuorum: true)
         try hear(
-            Findings(
+            Observations(
                 time: now, facts: [.departure(vmid: vmid)],
-                hostNews: .heard(node: "pve1", zones: [:], places: places)))
+                observerStatus: .reporting(node: "pve1", zones: [:], locations: places)))
     }
 
     /// The leader reads the guest's file at a host without an agent.
     mutating func readFile(of vmid: UInt32 = 100, at node: String) throws {
-        try hear(Findings(time: now, facts: [.file(try #require(guests[vmid]), node: node)]))
+        try hear(Observations(time: now, facts: [.file(try #require(guests[vmid]), node: node)]))
     }
 
-    mutating func silenceHost() throws { try hear(Findings(time: now, hostNews: .silent)) }
+    mutating func silenceHost() throws {
+        try hear(Observations(time: now, observerStatus: .silent))
+    }
 
     mutating func wait(_ length: Int) throws {
         now += .seconds(length)
@@ -132,7 +134,7 @@ struct Transcript {
         try #require(state.guest(numbered: vmid)?.guest)
     }
 
-    var awaitsReview: Bool { merge.nextReview != nil }
+    var awaitsReview: Bool { merge.nextExpiry != nil }
 
     static func nic(_ addresses: [String], _ name: String = "eth0", mac: String = mac)
         -> ObservedInterface
@@ -147,12 +149,12 @@ struct Transcript {
         change(&guest)
         guests[vmid] = guest
         try hear(
-            Findings(
+            Observations(
                 time: now, facts: [.host(guest)],
-                hostNews: .heard(node: "pve1", zones: [:], places: nil)))
+                observerStatus: .reporting(node: "pve1", zones: [:], locations: nil)))
     }
 
-    private mutating func hear(_ findings: Findings) throws {
+    private mutating func hear(_ findings: Observations) throws {
         try report(merge.add(findings).vmids)
         now += .milliseconds(1)
     }

@@ -64,7 +64,8 @@ import Testing
         let other = Host(name: "pve2", addresses: [try #require(IPAddress("10.0.0.2"))])
         alone.log.leaveUnread([.reportHosts([other])], atSeconds: seconds)
 
-        await MemberHosts(stateStore: alone.stateStore, logger: Logger(label: "test")).report()
+        await MemberHostReporter(stateStore: alone.stateStore, logger: Logger(label: "test"))
+            .report()
         #expect(await alone.stateStore.state.hosts.map(\.name).sorted() == ["pve1", "pve2"])
     }
 }

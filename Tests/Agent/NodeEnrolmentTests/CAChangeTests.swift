@@ -35,16 +35,16 @@ import Testing
 
         // The new authority does not issue before b trusts it, and not at once then.
         lab.now += 3_600
-        #expect(try await lab.enroll("a").done.isEmpty)
+        #expect(try await lab.enroll("a").actions.isEmpty)
         #expect(try fingerprints("b") == [old])
         let second = try await lab.enroll("b")
-        #expect(!second.done.contains { $0.contains("issues certificates from now on") })
+        #expect(!second.actions.contains { $0.contains("issues certificates from now on") })
         #expect(try fingerprints("b") == [old, new])
         try expectTrust()
 
         lab.now += 61
         let third = try await lab.enroll("b")
-        #expect(third.done.first == "the new CA issues certificates from now on")
+        #expect(third.actions.first == "the new CA issues certificates from now on")
         #expect(try fingerprints("b") == [new, old])
         #expect(third.view?.nodes.map(\.issuer).filter { $0 == new }.count == 1)
         try expectTrust()
@@ -55,15 +55,15 @@ import Testing
 
         // The last certificate of the old authority could be valid for another 90 days.
         lab.now += 59 * EnrolmentLab.day
-        #expect(try await lab.enroll("a").done.isEmpty)
+        #expect(try await lab.enroll("a").actions.isEmpty)
         lab.now += 32 * EnrolmentLab.day
         try await lab.enroll("a")
         try await lab.enroll("b")
         #expect(try fingerprints("a") == [new])
         #expect(try fingerprints("b") == [new])
         try expectTrust()
-        #expect(try await lab.enroll("a").done == ["told the agent about the cluster"])
-        #expect(try await lab.enroll("a").done.isEmpty)
+        #expect(try await lab.enroll("a").actions == ["told the agent about the cluster"])
+        #expect(try await lab.enroll("a").actions.isEmpty)
     }
 
     @Test func aSecondChangeWaitsForTheFirst() async throws {
@@ -85,9 +85,9 @@ import Testing
         let gone = try #require(try await lab.enroll("b").identity?.node)
         try await lab.enroll("a") { $0.rotatesCA = true }
         lab.now += 30 * EnrolmentLab.day
-        #expect(try await lab.enroll("a").done.isEmpty)
-        let report = try await lab.enroll("a") { $0.forgotten = gone }
-        #expect(report.done.contains("the new CA issues certificates from now on"))
+        #expect(try await lab.enroll("a").actions.isEmpty)
+        let report = try await lab.enroll("a") { $0.nodeToForget = gone }
+        #expect(report.actions.contains("the new CA issues certificates from now on"))
     }
 
     @Test func anOldHostThatWasOffForMonthsComesBack() async throws {
@@ -106,7 +106,7 @@ import Testing
     @Test func theLossOfTheCAKeyIsReported() async throws {
         try await lab.enroll("a")
         try FileManager.default.removeItem(atPath: "\(lab.place.path)/ca.key")
-        #expect(try await lab.enroll("a").done.isEmpty)
+        #expect(try await lab.enroll("a").actions.isEmpty)
         await #expect { try await lab.enroll("b") } throws: {
             "\($0)".contains("restore it from a file backup")
         }

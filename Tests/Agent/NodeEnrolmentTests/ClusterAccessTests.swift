@@ -46,8 +46,8 @@ import Testing
 
         try proxmox.write("pipam@pve!cluster=\(Self.secret)\n", to: "priv/pipam/proxmox-token")
         try proxmox.write("an authority", to: "pve-root-ca.pem")
-        #expect(try await enroll().done == ["gave the agent proxmox-ca.crt, proxmox-token"])
-        #expect(try await enroll().done.isEmpty)
+        #expect(try await enroll().actions == ["gave the agent proxmox-ca.crt, proxmox-token"])
+        #expect(try await enroll().actions.isEmpty)
         let read = try load().configuration.proxmox
         #expect(read.urls.first == "https://localhost:8006")
         #expect(read.tokenID == "pipam@pve!cluster" && read.tokenSecret?.exposed == Self.secret)
@@ -84,7 +84,7 @@ import Testing
             try proxmox.mount()
         }
         try proxmox.remove("priv/pipam/proxmox-token")
-        #expect(try await enroll().done.count == 1)
+        #expect(try await enroll().actions.count == 1)
         #expect(!FileManager.default.fileExists(atPath: "\(lab.data("data"))/proxmox-token"))
     }
 }

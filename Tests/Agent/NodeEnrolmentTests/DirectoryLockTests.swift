@@ -56,7 +56,7 @@ private final class Visits: Sendable {
     }
 
     @Test func whoWaitsInVainIsSentTheHolder() async throws {
-        lab.timing.wait = .milliseconds(30)
+        lab.timing.acquireTimeout = .milliseconds(30)
         try await lab.enroll("a")
         try FileManager.default.createDirectory(
             atPath: "\(lab.place.path)/lock", withIntermediateDirectories: false)
@@ -69,7 +69,7 @@ private final class Visits: Sendable {
     }
 
     @Test func aLockWhoseHolderDiedIsBrokenAfterTwoMinutes() async throws {
-        lab.timing.wait = .milliseconds(50)
+        lab.timing.acquireTimeout = .milliseconds(50)
         try await lab.enroll("a")
         let path = "\(lab.place.path)/lock"
         try FileManager.default.createDirectory(
@@ -83,7 +83,7 @@ private final class Visits: Sendable {
 
     @Test func whoHoldsItForTooLongWritesNoMore() async throws {
         var timing = lab.timing
-        timing.hold = .milliseconds(20)
+        timing.maximumHoldTime = .milliseconds(20)
         let lock = DirectoryLock(on: lab.place, timing: timing)
         await #expect(throws: OperationError.self) {
             try await lock.withLock(holder: "slow") { (directory) throws(OperationError) in
@@ -175,7 +175,7 @@ private final class Visits: Sendable {
         try members(quorate: 0)
         lab.now += 61 * EnrolmentLab.day
         let report = try await lab.enroll("a")
-        #expect(report.done.isEmpty)
+        #expect(report.actions.isEmpty)
         #expect(report.warnings.contains { $0.contains("trying again later") })
         #expect(report.identity?.node == first.identity?.node)
         #expect(report.view?.cluster == first.view?.cluster)

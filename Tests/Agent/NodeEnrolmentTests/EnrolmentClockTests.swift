@@ -44,7 +44,7 @@ import Testing
         try await lab.enroll("a")
         lab.now -= 6 * Self.year
         #expect(try holds("a") && holds("b"))
-        #expect(try await lab.enroll("a").done.isEmpty)
+        #expect(try await lab.enroll("a").actions.isEmpty)
         // A certificate that is made meanwhile is valid when the clocks are right again.
         try await lab.enroll("c")
         lab.now += 6 * Self.year
@@ -56,10 +56,10 @@ import Testing
         try await lab.enroll("a")
         lab.now += 12 * Self.year
         try await lab.enroll("a")
-        #expect(try await lab.enroll("a").done.isEmpty)
+        #expect(try await lab.enroll("a").actions.isEmpty)
         lab.now -= 12 * Self.year
         #expect(try holds("a"))
-        #expect(try await lab.enroll("a").done.isEmpty)
+        #expect(try await lab.enroll("a").actions.isEmpty)
     }
 
     /// A new certificate would end no later, and be due again at once.
@@ -67,8 +67,8 @@ import Testing
         let short = { (request: inout EnrolmentRequest) in request.policy.caDays = 100 }
         try await lab.enroll("a", short)
         lab.now += 61 * EnrolmentLab.day
-        #expect(try await lab.enroll("a", short).done.first?.contains("two thirds") == true)
+        #expect(try await lab.enroll("a", short).actions.first?.contains("two thirds") == true)
         lab.now += 20 * EnrolmentLab.day
-        #expect(try await lab.enroll("a", short).done.isEmpty)
+        #expect(try await lab.enroll("a", short).actions.isEmpty)
     }
 }

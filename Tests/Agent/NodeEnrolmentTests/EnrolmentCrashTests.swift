@@ -47,7 +47,7 @@ import Testing
             #expect(report.isBootstrapNode, "after \(steps) steps")
             if let identity { #expect(report.identity?.node == identity.node) }
             _ = try lab.credentials("a")
-            #expect(try await lab.enroll("a").done.isEmpty)
+            #expect(try await lab.enroll("a").actions.isEmpty)
             try await lab.enroll("b")
             #expect(try lab.trusts("a", "b") && lab.trusts("b", "a"))
         }

@@ -42,18 +42,18 @@ import Testing
                 throw .refused(reason: what, remedy: "")
             }
         }
-        #expect(report.done.isEmpty)
+        #expect(report.actions.isEmpty)
         #expect(report.warnings.isEmpty)
         #expect(try (lab.content(lab.data("a")), lab.content(lab.place.path)) == before)
     }
 
     @Test func aDryRunReportsAndChangesNothing() async throws {
         let report = try await lab.enroll("a") { $0.isDryRun = true }
-        #expect(report.done.count == 8)
+        #expect(report.actions.count == 8)
         #expect(!lab.has("a"))
         #expect(!lab.has("common"))
         let real = try await lab.enroll("a")
-        #expect(real.done == report.done)
+        #expect(real.actions == report.actions)
     }
 
     @Test func secretsAreTheOwnersAlone() async throws {
@@ -70,23 +70,23 @@ import Testing
         try await lab.enroll("a")
         let first = try lab.credentials("a")
         lab.now += 59 * EnrolmentLab.day
-        #expect(try await lab.enroll("a").done.isEmpty)
+        #expect(try await lab.enroll("a").actions.isEmpty)
         lab.now += EnrolmentLab.day + 3_600
         let report = try await lab.enroll("a")
-        #expect(report.done.first?.contains("two thirds") == true)
+        #expect(report.actions.first?.contains("two thirds") == true)
         let second = try lab.credentials("a")
         #expect(second.key != first.key)
         #expect(second.certificate.uris == first.certificate.uris)
         #expect(second.certificate.notAfterSeconds > first.certificate.notAfterSeconds)
         #expect(report.view?.nodes.first?.certificate == second.certificate.fingerprint)
-        #expect(try await lab.enroll("a").done.isEmpty)
+        #expect(try await lab.enroll("a").actions.isEmpty)
     }
 
     @Test func anExpiredCertificateIsReplaced() async throws {
         try await lab.enroll("a")
         lab.now += 91 * EnrolmentLab.day
         #expect(throws: OperationError.self) { try lab.credentials("a") }
-        #expect(try await lab.enroll("a").done.first?.contains("expired") == true)
+        #expect(try await lab.enroll("a").actions.first?.contains("expired") == true)
         _ = try lab.credentials("a")
     }
 
@@ -99,7 +99,7 @@ import Testing
         }
         #expect(report.view?.nodes.map(\.addresses) == [[address]])
         #expect(report.view?.nodes.map(\.role) == [.witness])
-        #expect(report.done.count == 2)
+        #expect(report.actions.count == 2)
     }
 
     @Test func aHostThatWasInstalledAnewIsSomebodyElseBesideTheOldOne() async throws {
@@ -113,7 +113,7 @@ import Testing
         #expect(report.view?.nodes.map(\.name).sorted() == ["a", "a", "b"])
         #expect(report.warnings.contains { $0.contains("was enrolled before") })
         let old = try #require(founder.identity?.node)
-        let after = try await lab.enroll("b") { $0.forgotten = old }
+        let after = try await lab.enroll("b") { $0.nodeToForget = old }
         #expect(after.view?.nodes.map(\.name).sorted() == ["a", "b"])
         #expect(try await lab.enroll("a").warnings.isEmpty)
     }
@@ -136,7 +136,7 @@ import Testing
         let report = try await lab.enroll("a")
         #expect(report.identity?.node == before.identity?.node)
         #expect(report.view?.nodes.map(\.replica.number) == [4711])
-        #expect(try await lab.enroll("a").done.isEmpty)
+        #expect(try await lab.enroll("a").actions.isEmpty)
     }
 
     @Test func theNumberOfAnotherNodeIsRefused() async throws {
@@ -153,7 +153,7 @@ import Testing
     @Test func aNodeDoesNotForgetItself() async throws {
         let node = try #require(try await lab.enroll("a").identity?.node)
         await #expect {
-            try await lab.enroll("a") { $0.forgotten = node }
+            try await lab.enroll("a") { $0.nodeToForget = node }
         } throws: { "\($0)".contains("is this node itself") }
     }
 
@@ -162,11 +162,11 @@ import Testing
         await #expect {
             try await lab.enroll("a", name: "new")
         } throws: { "\($0)".contains("pipam enroll --forget \(node)") }
-        let report = try await lab.enroll("a", name: "new") { $0.forgotten = node }
+        let report = try await lab.enroll("a", name: "new") { $0.nodeToForget = node }
         #expect(report.identity?.node == node)
         #expect(report.view?.nodes.map(\.name) == ["new"])
         #expect(report.isBootstrapNode)
-        #expect(try await lab.enroll("a", name: "new").done.isEmpty)
+        #expect(try await lab.enroll("a", name: "new").actions.isEmpty)
     }
 
     // MARK: What must not be founded
@@ -217,7 +217,7 @@ import Testing
             }
             try lab.write(right, to: name)
         }
-        #expect(try await lab.enroll("a").done.isEmpty)
+        #expect(try await lab.enroll("a").actions.isEmpty)
     }
 
     @Test func aDocumentThatIsTooLongIsNotRead() async throws {
@@ -239,7 +239,7 @@ import Testing
         try await lab.enroll("a")
         let before = try lab.credentials("a")
         try lab.write(text, to: "a/tls/node.pem")
-        #expect(!(try await lab.enroll("a").done.isEmpty))
+        #expect(!(try await lab.enroll("a").actions.isEmpty))
         #expect(try lab.credentials("a").key != before.key)
         try lab.write(text, to: "a/tls/ca.crt")
         try await lab.enroll("a")
@@ -251,7 +251,7 @@ import Testing
         let before = try lab.credentials("a")
         try lab.write(before.nodePEM, to: "a/tls/node.pem", mode: 0o640)
         let report = try await lab.enroll("a")
-        #expect(report.done.first?.contains("other than its owner") == true)
+        #expect(report.actions.first?.contains("other than its owner") == true)
         #expect(try lab.credentials("a").key != before.key)
     }
 

@@ -27,7 +27,7 @@ import Testing
             #expect(identity.starts.recent.count == count)
             #expect(try NodeIdentity.read(in: data()) == identity)
         }
-        #expect(try await lab.enroll("a").done.isEmpty)
+        #expect(try await lab.enroll("a").actions.isEmpty)
         #expect(try NodeIdentity.read(in: data())?.starts.recent.count == 3)
     }
 

@@ -72,7 +72,7 @@ import Testing
         // The cluster's records at providers carry its id.
         #expect(second.view?.cluster == first.view?.cluster)
         #expect(second.view?.nodes.map(\.name) == ["pve1"])
-        #expect(try await enroll().done.isEmpty)
+        #expect(try await enroll().actions.isEmpty)
     }
 
     @Test func aHostBesideOthersFoundsNothingAnew() async throws {

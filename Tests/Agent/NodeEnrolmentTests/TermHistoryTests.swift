@@ -7,7 +7,7 @@ import Testing
     private static func history(_ log: [UInt64], snapshot: Int = 0) -> TermHistory {
         let beginnings = zip([0] + log, log).enumerated().dropFirst(snapshot)
             .filter { $1.0 < $1.1 }
-            .map { TermHistory.Beginning(term: $1.1, index: UInt64($0 + 1), formerTerm: $1.0) }
+            .map { TermHistory.TermStart(term: $1.1, index: UInt64($0 + 1), formerTerm: $1.0) }
         return TermHistory(
             beginnings: beginnings.reduce([]) { TermHistory.adding($1, to: $0) },
             latest: .init(term: log[log.count - 1], index: UInt64(log.count)))
@@ -18,7 +18,7 @@ import Testing
         let parts = (1...log.count).flatMap { count in
             (0...count).map { Self.history(Array(log.prefix(count)), snapshot: $0) }
         }
-        #expect(parts.allSatisfy { one in parts.allSatisfy { !one.isBranch(of: $0) } })
+        #expect(parts.allSatisfy { one in parts.allSatisfy { !one.hasDiverged(from: $0) } })
     }
 
     @Test(
@@ -30,16 +30,17 @@ import Testing
     func theLogThatWentOnFromAnOldCopyIsTheBranch(newer: [UInt64]) {
         for rest in [[3], [3, 3, 3, 3, 3], [3, 3, 3, 3, 7, 7], [4, 8]] as [[UInt64]] {
             let (copy, original) = (Self.history([1, 2, 2] + rest), Self.history(newer))
-            #expect(copy.isBranch(of: original) && !original.isBranch(of: copy), "\(rest)")
+            #expect(
+                copy.hasDiverged(from: original) && !original.hasDiverged(from: copy), "\(rest)")
         }
     }
 
     @Test func aRecoveryReplacesTheEntriesThatItLeftOut() {
-        let known: [TermHistory.Beginning] = [
+        let known: [TermHistory.TermStart] = [
             .init(term: 2, index: 5, formerTerm: 1), .init(term: 3, index: 9, formerTerm: 2),
         ]
         #expect(TermHistory.adding(known[0], to: known) == known, "read again")
-        let recovered = TermHistory.Beginning(term: 5, index: 9, formerTerm: 4)
+        let recovered = TermHistory.TermStart(term: 5, index: 9, formerTerm: 4)
         #expect(TermHistory.adding(recovered, to: known) == [known[0], recovered])
     }
 }

@@ -25,7 +25,7 @@ import Testing
         configuration.cluster.directory = directory
         configuration.cluster.node = host
         configuration.cluster.advertise = ["\(host).example.com"]
-        return try await Enrolment.ensure(configuration, nowSeconds: lab.now)
+        return try await Enrolment.enrolStandaloneHost(configuration, nowSeconds: lab.now)
     }
 
     /// Founds a cluster on a host.
@@ -205,7 +205,7 @@ import Testing
         #expect(try lab.trusts("b", "c") && lab.trusts("c", "b"))
         lab.now += 61 * EnrolmentLab.day
         let report = try #require(try await ensure("b"))
-        #expect(report.done.contains { $0.contains("two thirds") })
+        #expect(report.actions.contains { $0.contains("two thirds") })
         #expect(!report.isBootstrapNode)
         await #expect(throws: OperationError.self) {
             var configuration = Configuration()
@@ -302,7 +302,7 @@ import Testing
         #expect(try lab.trusts("a", "w") && lab.trusts("w", "a"))
         let report = try await lab.enroll("b")
         let entry = try #require(report.view?.nodes.first { $0.node == identity.node })
-        #expect(entry.vouchedBy == founder.identity?.node)
+        #expect(entry.admittedBy == founder.identity?.node)
 
         lab.now += 61 * EnrolmentLab.day
         try await lab.enroll("a")
@@ -356,8 +356,8 @@ import Testing
         try FileManager.default.createDirectory(
             atPath: "\(lab.data("a"))/requests", withIntermediateDirectories: false)
         try lab.write("{", to: "a/requests/x.json")
-        #expect(try await lab.enroll("a").done == ["threw away a damaged request of the agent"])
-        #expect(try await lab.enroll("a").done.isEmpty)
+        #expect(try await lab.enroll("a").actions == ["threw away a damaged request of the agent"])
+        #expect(try await lab.enroll("a").actions.isEmpty)
     }
 
     // MARK: Alone
@@ -368,9 +368,9 @@ import Testing
         let report = try #require(try await ensure("a", directory: .automatic))
         #expect(report.isBootstrapNode)
         _ = try lab.credentials("a")
-        #expect(try await ensure("a", directory: .automatic)?.done == [])
+        #expect(try await ensure("a", directory: .automatic)?.actions == [])
         lab.now += 61 * EnrolmentLab.day
-        #expect(try await ensure("a", directory: .automatic)?.done.isEmpty == false)
+        #expect(try await ensure("a", directory: .automatic)?.actions.isEmpty == false)
         _ = try lab.credentials("a")
     }
 

@@ -110,7 +110,7 @@ import Testing
 
     @Test func tokensAreBounded() throws {
         var enrolment = TokenStore()
-        for _ in 0..<TokenStore.maximumOpen { _ = try issue(&enrolment) }
+        for _ in 0..<TokenStore.maximumValidTokens { _ = try issue(&enrolment) }
         #expect(throws: OperationError.self) { try issue(&enrolment) }
         _ = try enrolment.issue(
             cluster: cluster, addresses: addresses, ca: fingerprint, nowSeconds: now + 900)

@@ -117,7 +117,7 @@ import Testing
 
     @Test func theCAIsReportedInItsLastYear() async throws {
         try await start()
-        let end = UInt64(try #require(runtime.credentialFiles?.endingCA(nowSeconds: 1 << 40)).0)
+        let end = UInt64(try #require(runtime.credentialFiles?.expiringCA(nowSeconds: 1 << 40)).0)
         #expect(await !codes(at: end - 365 * Self.day).contains(.caEnding))
         let problem = await problems(at: end - 364 * Self.day).first { $0.code == .caEnding }
         // These three share no directory, so `--rotate-ca` would be refused.
@@ -125,7 +125,7 @@ import Testing
     }
 
     @Test func aRenewalThatKeepsFailingIsReportedUntilItWorks() async throws {
-        let own = "\(directory.path)/state/\(ClusterDirectory.ownFolder)"
+        let own = "\(directory.path)/state/\(ClusterDirectory.localFolder)"
         let document = URL(fileURLWithPath: "\(own)/\(ClusterDocument.fileName)")
         let intact = try Data(contentsOf: document)
         let renewal = CertificateRenewal(runtime: runtime)

@@ -16,8 +16,9 @@ import Testing
     @Test func onlyAReplyHasAnAsker() throws {
         let request = try #require(read(Frames.arp(1, from: sender, for: router)))
         #expect("\(request.sender) \(request.mac)" == "10.0.0.5 bc:24:11:00:00:64")
-        #expect(request.asker == nil)
-        #expect(read(Frames.arp(2, from: sender, for: router))?.asker == IPAddress("10.0.0.1"))
+        #expect(request.replyTarget == nil)
+        #expect(
+            read(Frames.arp(2, from: sender, for: router))?.replyTarget == IPAddress("10.0.0.1"))
         #expect(read(Frames.arp(2, from: sender, for: sender)) == request)
     }
 
@@ -46,9 +47,9 @@ import Testing
     func aScanHasASenderAndFewTargets(sender: String, targets: Int, isTaken: Bool) throws {
         let target = try #require(IPAddress("10.0.0.5"))
         let mac = MACAddress(bits: 2 << 40)
-        var orders = BridgeOrders()
+        var orders = BridgeRequest()
         orders.bridges = ["vmbr0"]
-        orders.scan = BridgeOrders.Scan(
+        orders.scan = BridgeRequest.Scan(
             number: 7, link: "vmbr0", sender: try #require(IPAddress(sender)),
             targets: (0..<targets).map { .init(target, mac: $0 == 1 ? mac : nil) })
         var writer = FrameWriter(kind: 0, number: 0)
@@ -56,7 +57,7 @@ import Testing
         let octets = writer.finished.dropFirst(HostFrame.headerOctets)
         for length in 0...octets.count {
             var reader = FrameReader(octets.prefix(length))
-            let read = try? reader.bridgeOrders()
+            let read = try? reader.bridgeRequest()
             #expect(read == (isTaken && length == octets.count ? orders : nil))
         }
     }

@@ -46,7 +46,7 @@ import Testing
     }
 
     @Test(arguments: [
-        (UInt8(1), DHCPv6Message.Kind.search), (3, .request), (4, .request), (5, .renewal),
+        (UInt8(1), DHCPv6Message.Kind.solicit), (3, .request), (4, .request), (5, .renewal),
         (6, .repeatedRenewal), (7, .reply), (8, .release), (9, .decline),
     ])
     func aMessageIsReadWholeOrNotAtAll(type: UInt8, kind: DHCPv6Message.Kind) {
@@ -86,16 +86,17 @@ import Testing
 
     @Test mutating func aBroadcastHasAVMAskedAgainButNotMoreThanTwiceAMinute() {
         let start = ContinuousClock.now
-        var memory = PortMemory(of: mac, at: start)
-        memory.hold(PortOrders(checks: [AddressCheck(key: "net0", tag: nil, address: address)]))
+        var memory = PortAddressTracker(of: mac, at: start)
+        memory.setChecks(
+            PortChecks(checks: [LivenessCheckRequest(key: "net0", tag: nil, address: address)]))
         let asked = (0..<1_200).filter { second in
             let now = Moment(start + .seconds(second), seconds: 1)
             if second >= 1_100 {
-                memory.record(.source(.v4(.init(bits: 1 << 27))), isBroadcast: true, at: now)
+                memory.record(.packetSource(.v4(.init(bits: 1 << 27))), isBroadcast: true, at: now)
             }
             _ = memory.advance(to: now)
             guard !memory.drainSolicitations().isEmpty else { return false }
-            memory.record(.discovery(address), at: now)
+            memory.record(.neighbourDiscovery(address), at: now)
             return true
         }
         #expect(asked.filter { $0 >= 1_100 } == [1_100, 1_130, 1_160, 1_190] && asked.count < 14)

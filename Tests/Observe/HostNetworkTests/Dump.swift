@@ -14,7 +14,7 @@ enum Dump {
 }
 
 /// Answers with recorded lists.
-final class RecordedKernel: LinkKernel {
+final class RecordedKernel: NetlinkClient {
     let links: [UInt8]
     let vlans: [UInt8]
 
@@ -24,9 +24,9 @@ final class RecordedKernel: LinkKernel {
     }
 
     func list<Value>(
-        _ request: LinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
+        _ request: NetlinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
     ) throws(HostNetworkError) -> [Value] {
-        var answer = LinkAnswer<Value>(request, sequence: 1)
+        var answer = NetlinkResponse<Value>(request, sequence: 1)
         try answer.append(request == .links ? links[...] : vlans[...], parse)
         return answer.values
     }
@@ -42,7 +42,7 @@ struct Layout {
 
     var table: LinkTable {
         guard let openVSwitch else { return LinkTable(links, vlans: vlans) }
-        let switched = SwitchedLinks(links, vlans, openVSwitch)
+        let switched = OVSLinkTable(links, vlans, openVSwitch)
         return LinkTable(switched.all, vlans: switched.vlans)
     }
 

@@ -59,15 +59,16 @@ import Testing
         _ = guests.poll(at: files)
         try write("etc/pve/nodes/pve1/qemu-server/100.conf", "name: web\nlock: backup\n")
         let hasChanged = guests.readAgain(100, at: files)
-        #expect(hasChanged && guests.own[100]?.settings["lock"] == "backup")
+        #expect(hasChanged && guests.localGuests[100]?.settings["lock"] == "backup")
     }
 
     @Test func guestsAndTheirPlacesAreRead() {
         let changes = guests.poll(at: files)
-        #expect(changes == GuestFiles.Changes(guests: [100], changesPlaces: true))
+        #expect(changes == GuestFiles.Changes(guests: [100], haveLocationsChanged: true))
         #expect(guests.node == "pve1" && guests.isComplete && guests.problem == nil)
-        #expect(guests.own[100]?.settings == ["name": "web", "net0": "virtio"])
-        #expect(guests.places == GuestPlaces(nodes: [100: "pve1", 200: "pve2"], isCertain: true))
+        #expect(guests.localGuests[100]?.settings == ["name": "web", "net0": "virtio"])
+        #expect(
+            guests.locations == GuestLocations(nodes: [100: "pve1", 200: "pve2"], hasQuorum: true))
         #expect(guests.poll(at: files) == GuestFiles.Changes())
     }
 
@@ -78,15 +79,16 @@ import Testing
             atPath: "\(root)/etc/pve", withIntermediateDirectories: true)
         #expect(guests.poll(at: files) == GuestFiles.Changes())
         #expect(guests.problem?.contains("not mounted") == true)
-        #expect(guests.own.keys.sorted() == [100] && guests.places.nodes.count == 2)
+        #expect(guests.localGuests.keys.sorted() == [100] && guests.locations.nodes.count == 2)
     }
 
     @Test func aGuestIsGoneWhenTwoListsSaySo() throws {
         _ = guests.poll(at: files)
         try list(version: 2, [("200", "pve2", "lxc", 1)])
         #expect(guests.poll(at: files) == GuestFiles.Changes())
-        #expect(guests.poll(at: files) == GuestFiles.Changes(guests: [100], changesPlaces: true))
-        #expect(guests.own.isEmpty && guests.places.nodes == [200: "pve2"])
+        #expect(
+            guests.poll(at: files) == GuestFiles.Changes(guests: [100], haveLocationsChanged: true))
+        #expect(guests.localGuests.isEmpty && guests.locations.nodes == [200: "pve2"])
     }
 
     @Test func withoutQuorumNobodyIsGone() throws {
@@ -95,35 +97,36 @@ import Testing
             "etc/pve/.members", Self.members.replacing("\"quorate\": 1", with: "\"quorate\": 0"))
         try list(version: 2, [])
         for _ in 1...3 { _ = guests.poll(at: files) }
-        #expect(guests.own.keys.sorted() == [100])
-        #expect(guests.places == GuestPlaces(nodes: [100: "pve1", 200: "pve2"], isCertain: false))
+        #expect(guests.localGuests.keys.sorted() == [100])
+        #expect(
+            guests.locations == GuestLocations(nodes: [100: "pve1", 200: "pve2"], hasQuorum: false))
     }
 
     @Test func aQuorumThatReturnsIsSeenWithoutAnyOtherChange() throws {
         try write(
             "etc/pve/.members", Self.members.replacing("\"quorate\": 1", with: "\"quorate\": 0"))
         _ = guests.poll(at: files)
-        #expect(!guests.places.isCertain)
+        #expect(!guests.locations.hasQuorum)
         try write("etc/pve/.members", Self.members)
-        #expect(guests.poll(at: files) == GuestFiles.Changes(changesPlaces: true))
-        #expect(guests.places.isCertain)
+        #expect(guests.poll(at: files) == GuestFiles.Changes(haveLocationsChanged: true))
+        #expect(guests.locations.hasQuorum)
     }
 
     @Test func aHostThatHasNotFoundItsClusterIsNotAlone() throws {
         try write("etc/pve/.members", #"{"nodename": "pve1", "version": 0}"#)
         _ = guests.poll(at: files)
-        #expect(guests.places.isCertain)
+        #expect(guests.locations.hasQuorum)
         try write("etc/pve/corosync.conf", "totem {}")
         try list(version: 2, [])
         _ = guests.poll(at: files)
-        #expect(!guests.places.isCertain)
+        #expect(!guests.locations.hasQuorum)
     }
 
     @Test func aMovedGuestIsAnothersAtOnce() throws {
         _ = guests.poll(at: files)
         try list(version: 2, [("100", "pve2", "qemu", 2), ("200", "pve2", "lxc", 1)])
         #expect(guests.poll(at: files).guests == [100])
-        #expect(guests.own.isEmpty && guests.places.nodes[100] == "pve2")
+        #expect(guests.localGuests.isEmpty && guests.locations.nodes[100] == "pve2")
     }
 
     @Test func countersThatBeginAnewAreNotBelieved() throws {
@@ -132,7 +135,7 @@ import Testing
         #expect(guests.poll(at: files) == GuestFiles.Changes())
         try list(version: 1, start: 6, [("100", "pve1", "qemu", 1), ("200", "pve2", "lxc", 1)])
         #expect(guests.poll(at: files).guests == [100])
-        #expect(guests.own[100]?.settings == ["name": "other"])
+        #expect(guests.localGuests[100]?.settings == ["name": "other"])
     }
 
     @Test func aFileThatAnEditorHasEmptiedChangesNothing() throws {
@@ -140,11 +143,11 @@ import Testing
         try write("etc/pve/nodes/pve1/qemu-server/100.conf", "")
         try list(version: 2, [("100", "pve1", "qemu", 2), ("200", "pve2", "lxc", 1)])
         #expect(guests.poll(at: files) == GuestFiles.Changes())
-        #expect(guests.own[100]?.settings["name"] == "web")
+        #expect(guests.localGuests[100]?.settings["name"] == "web")
         try write("etc/pve/nodes/pve1/qemu-server/100.conf", "name: other\n")
         try list(version: 3, [("100", "pve1", "qemu", 3), ("200", "pve2", "lxc", 1)])
         #expect(guests.poll(at: files).guests == [100])
-        #expect(guests.own[100]?.settings == ["name": "other"])
+        #expect(guests.localGuests[100]?.settings == ["name": "other"])
     }
 
     @Test func poolsAndZonesAreRead() throws {
@@ -153,7 +156,7 @@ import Testing
         try write(
             "etc/pve/sdn/.running-config",
             #"{"version": 3, "vnets": {"ids": {"vnet1": {"type": "vnet", "zone": "blue"}}}}"#)
-        #expect(guests.poll(at: files).changesZones)
+        #expect(guests.poll(at: files).haveZonesChanged)
         #expect(guests.groups.pools == [100: "prod", 200: "prod"])
         #expect(guests.groups.zones == ["vnet1": "blue"])
     }
@@ -182,12 +185,12 @@ import Testing
             """#)
         #expect(guests.poll(at: files).guests == [100])
         #expect(
-            guests.own[100]?.assigned.mapValues { $0.map(\.description) }
+            guests.localGuests[100]?.assigned.mapValues { $0.map(\.description) }
                 == ["net0": ["10.1.0.5/24", "fd01::5/64"]])
         // Proxmox writes the guest's file anew, with the same content.
         try list(version: 3, [("100", "pve1", "qemu", 3), ("200", "pve2", "lxc", 1)])
         #expect(guests.poll(at: files).guests.isEmpty)
-        #expect(guests.own[100]?.assigned.count == 1)
+        #expect(guests.localGuests[100]?.assigned.count == 1)
         // A guest that leaves the list keeps its addresses until it is back or gone.
         try write("etc/pve/\(file)", #"{"zones": {}}"#)
         try list(version: 4, [("200", "pve2", "lxc", 1)])
@@ -195,7 +198,7 @@ import Testing
         try list(version: 5, [("100", "pve1", "qemu", 3), ("200", "pve2", "lxc", 1)])
         #expect(guests.poll(at: files).guests.isEmpty)
         #expect(guests.poll(at: files, now: .now + .seconds(3)).guests == [100])
-        #expect(guests.own[100]?.assigned == [:])
+        #expect(guests.localGuests[100]?.assigned == [:])
     }
 
     @Test(arguments: ["sdn/mac-cache.json", "priv/macs.db"])
@@ -220,7 +223,7 @@ import Testing
             let wanted =
                 length < cache.count
                 ? ["10.1.0.9/24", "fd01::5/64"] : ["10.1.0.5/24", "fd01::9/64"]
-            #expect(guests.own[100]?.assigned["net0"]?.map(\.description) == wanted)
+            #expect(guests.localGuests[100]?.assigned["net0"]?.map(\.description) == wanted)
         }
     }
 
@@ -246,9 +249,9 @@ import Testing
         #expect(guests.poll(at: files, now: start).guests.isEmpty)
         try list(version: 4, [])
         #expect(guests.poll(at: files, now: start + .seconds(5)).guests.isEmpty)
-        #expect(guests.own[100]?.assigned["net0"]?.map(\.description) == ["10.1.0.5/24"])
+        #expect(guests.localGuests[100]?.assigned["net0"]?.map(\.description) == ["10.1.0.5/24"])
         #expect(guests.poll(at: files, now: start + .seconds(6)).guests == [100])
-        #expect(guests.own[100] == nil)
+        #expect(guests.localGuests[100] == nil)
     }
 
     @Test func runningIsSeenByProcesses() throws {
@@ -411,7 +414,7 @@ import Testing
 
     @Test func aChangeIsPolledAgain() throws {
         var states = RunStates()
-        states.watch(100, from: Self.start)
+        states.scheduleRechecks(100, from: Self.start)
         var now = Self.start
         var polls = 0
         while let next = states.nextPoll {

@@ -38,7 +38,7 @@ import Testing
 
     private static let frames: [HostFrame] = [
         .begin(node: "pve1"), .heartbeat(problem: ""),
-        .places(GuestPlaces(nodes: [200: "pve1", 100: "pve2"], isCertain: true)),
+        .locations(GuestLocations(nodes: [200: "pve1", 100: "pve2"], hasQuorum: true)),
         .zones(["vnet1": "blue"]), .guest(guest),
         .complete, .departed(vmid: 200), .heartbeat(problem: "away"), .links(links),
     ]
@@ -63,7 +63,7 @@ import Testing
         var decoder = FrameDecoder()
         decoder.append(Self.frames[0].encoded(number: 0) + Self.frames[5].encoded(number: 2))
         _ = try decoder.next()
-        #expect(throws: FrameError.outOfTurn) { try decoder.next() }
+        #expect(throws: FrameError.sequenceGap) { try decoder.next() }
     }
 
     /// Frames have no checksum, so other content may be read from a changed one. Its length and
@@ -97,13 +97,13 @@ import Testing
     }
 
     @Test func aPictureIsWholeAtItsEnd() {
-        var picture = HostPicture()
+        var picture = ObservedHost()
         for frame in Self.frames[..<5] { _ = picture.apply(frame) }
-        #expect(!picture.isWhole)
+        #expect(!picture.isComplete)
         _ = picture.apply(.complete)
-        #expect(picture.isWhole && picture.guests == [200: Self.guest] && picture.node == "pve1")
+        #expect(picture.isComplete && picture.guests == [200: Self.guest] && picture.node == "pve1")
         #expect(picture.apply(.departed(vmid: 200)) == 200)
-        #expect(picture.guests.isEmpty && picture.places.nodes[200] == "pve1")
+        #expect(picture.guests.isEmpty && picture.locations.nodes[200] == "pve1")
         #expect(picture.zones == ["vnet1": "blue"])
     }
 }

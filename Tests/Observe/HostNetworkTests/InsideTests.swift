@@ -8,7 +8,7 @@ import Testing
 /// Which addresses of a container are reported.
 @Suite struct InsideTests {
     /// Answers as the kernel does for a container with one interface.
-    private final class Kernel: LinkKernel {
+    private final class Kernel: NetlinkClient {
         let addresses: [(text: String, flags: Int)]
         /// What made the addresses, as in IFA_PROTO.
         let maker: UInt8
@@ -24,9 +24,9 @@ import Testing
         }
 
         func list<Value>(
-            _ request: LinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
+            _ request: NetlinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
         ) throws(HostNetworkError) -> [Value] {
-            let isLinks = request == .linksElsewhere(namespace: 7)
+            let isLinks = request == .linksInNamespace(namespace: 7)
             return (isLinks ? links : addresses.map(body)).compactMap { parse($0[...]) }
         }
 
@@ -66,7 +66,7 @@ import Testing
 
     private func seen(_ addresses: [(String, Int)], maker: UInt8 = 0) throws -> [String] {
         let pair = ContainerNamespace.Pair(outside: 9, inside: 2)
-        let container = ContainerNamespace(vmid: 200, number: 7, pairs: [pair])
+        let container = ContainerNamespace(vmid: 200, id: 7, pairs: [pair])
         let found = try #require(try container.poll(with: Kernel(addresses, maker: maker)))
         return found.flatMap(\.addresses).map(\.description)
     }
@@ -74,7 +74,7 @@ import Testing
     /// systemd gives a bridge a MAC address of its own, which is in no configuration.
     @Test func aBridgeInsideHasTheMACOfItsPort() throws {
         let pair = ContainerNamespace.Pair(outside: 9, inside: 2)
-        let container = ContainerNamespace(vmid: 200, number: 7, pairs: [pair])
+        let container = ContainerNamespace(vmid: 200, id: 7, pairs: [pair])
         let kernel = Kernel([("10.0.0.5/24", 0)], hasBridge: true)
         let found = try #require(try container.poll(with: kernel))
         #expect(found.map(\.name) == ["br0", "eth0"])

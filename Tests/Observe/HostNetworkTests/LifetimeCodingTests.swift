@@ -40,7 +40,7 @@ import Testing
         let heard: [LinkPrefix.Link: [RouterAdvertisement]] = [
             .init(bridge: "vmbr0"): sent, .init(bridge: "vmbr0", vlan: VLANID(4094)): [sent[1]],
         ]
-        try expectInStream(.advertised(heard))
+        try expectInStream(.routerAdvertisements(heard))
         try expectInStream(.routerLinks(Set(heard.keys)))
         expect(heard, from: content { $0.put(heard) }) { try $0.advertisements() }
     }
@@ -55,7 +55,7 @@ import Testing
         ]
         port.leases[1].isReleased = true
         port.lacksDHCPAnswer = true
-        port.checks = [first: .asked, second: .answered, try ip("10.0.0.7"): .silent]
+        port.checks = [first: .probing, second: .answered, try ip("10.0.0.7"): .silent]
         guest.heard = ["net0": port]
         try expectInStream(.guest(guest))
         expect(port, from: content { $0.put(port) }) { try $0.heardPort() }
@@ -63,39 +63,41 @@ import Testing
 
     @Test(arguments: [nil, 0, UInt32.max])
     func portOrders(delay: UInt32?) throws {
-        let plain = AddressCheck(key: "net0", tag: nil, address: try ip("10.0.0.5"))
-        var full = AddressCheck(key: "net1", tag: VLANID(5), address: try ip("10.0.0.6"))
+        let plain = LivenessCheckRequest(key: "net0", tag: nil, address: try ip("10.0.0.5"))
+        var full = LivenessCheckRequest(key: "net1", tag: VLANID(5), address: try ip("10.0.0.6"))
         full.network = CIDR("10.0.0.0/24")
         full.delaySeconds = delay
-        full.isOfLease = true
-        var ipv6 = AddressCheck(key: "net0", tag: nil, address: try ip("2001:db8::5"))
-        ipv6.mayAsk = false
+        full.isLeased = true
+        var ipv6 = LivenessCheckRequest(key: "net0", tag: nil, address: try ip("2001:db8::5"))
+        ipv6.mayProbe = false
         let contest = AddressChangeCheck(
             key: "net0", tag: nil, old: plain.address, newAddresses: [full.address])
-        let orders: [UInt32: PortOrders] = [
-            100: PortOrders(changeChecks: [contest], checks: [plain, full, ipv6]),
-            101: PortOrders(),
+        let orders: [UInt32: PortChecks] = [
+            100: PortChecks(changeChecks: [contest], checks: [plain, full, ipv6]),
+            101: PortChecks(),
         ]
-        expect(orders, from: content { $0.put(orders) }) { try $0.portOrders() }
+        expect(orders, from: content { $0.put(orders) }) { try $0.portChecks() }
     }
 
     @Test(arguments: ["ff02::/64", "::/64", "0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/24"])
     func aCheckOfWhatNoGuestCanHaveIsRefused(text: String) throws {
         let network = try #require(CIDR(text))
-        var inNetwork = AddressCheck(key: "net0", tag: nil, address: try ip("10.0.0.5"))
+        var inNetwork = LivenessCheckRequest(key: "net0", tag: nil, address: try ip("10.0.0.5"))
         inNetwork.network = network
-        for check in [inNetwork, AddressCheck(key: "net0", tag: nil, address: network.network)] {
-            var reader = FrameReader(content { $0.put([100: PortOrders(checks: [check])]) })
-            #expect(throws: FrameError.malformed) { try reader.portOrders() }
+        for check in [
+            inNetwork, LivenessCheckRequest(key: "net0", tag: nil, address: network.network),
+        ] {
+            var reader = FrameReader(content { $0.put([100: PortChecks(checks: [check])]) })
+            #expect(throws: FrameError.malformed) { try reader.portChecks() }
         }
     }
 
     @Test(arguments: [false, true])
-    func bridgeOrders(hearsRouters: Bool) {
-        var orders = BridgeOrders()
-        orders.hearsAllVLANs = !hearsRouters
+    func bridgeOrders(capturesRouterAdvertisements: Bool) {
+        var orders = BridgeRequest()
+        orders.capturesAllVLANs = !capturesRouterAdvertisements
         orders.bridges = ["vmbr0"]
-        orders.hearsRouters = hearsRouters
-        expect(orders, from: content { $0.put(orders) }) { try $0.bridgeOrders() }
+        orders.capturesRouterAdvertisements = capturesRouterAdvertisements
+        expect(orders, from: content { $0.put(orders) }) { try $0.bridgeRequest() }
     }
 }

@@ -7,11 +7,11 @@ import Testing
 
 /// Addresses from the neighbour table, for guests without a guest agent.
 @Suite struct NeighbourTests {
-    private typealias NIC = NeighbourHints.NIC
+    private typealias NIC = NeighbourAddresses.NIC
 
     private static let nic = NIC(vmid: 100, key: "net0")
     private let mac = MACAddress("bc:24:11:00:00:01")
-    private var hints = NeighbourHints()
+    private var hints = NeighbourAddresses()
 
     /// - Parameter seen: addresses with the hundredths of a second since the last answer for them.
     private mutating func poll(
@@ -61,7 +61,7 @@ import Testing
     }
 
     @Test func requestsAreAsTheKernelWantsThem() throws {
-        let request = LinkRequest.port(of: try #require(mac), bridge: 5, vlan: 7)
+        let request = NetlinkRequest.port(of: try #require(mac), bridge: 5, vlan: 7)
         let message = try #require(
             NetlinkMessage.all(in: request.message(sequence: 1)[...]).first)
         #expect(message.type == Int(RTM_GETNEIGH))

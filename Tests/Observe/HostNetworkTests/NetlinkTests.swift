@@ -87,7 +87,7 @@ import Testing
     }
 
     @Test func anInterruptedListIsNoList() throws {
-        var answer = LinkAnswer<Int>(.links, sequence: 7)
+        var answer = NetlinkResponse<Int>(.links, sequence: 7)
         let done = Self.message(
             type: UInt16(NLMSG_DONE), flags: UInt16(NLM_F_DUMP_INTR), sequence: 7)
         try answer.append(done[...]) { _ in nil }
@@ -95,13 +95,13 @@ import Testing
     }
 
     @Test func whatBelongsToAnotherRequestIsPassedOver() throws {
-        var answer = LinkAnswer<Int>(.links, sequence: 7)
+        var answer = NetlinkResponse<Int>(.links, sequence: 7)
         try answer.append(Self.message(type: UInt16(NLMSG_DONE), sequence: 6)[...]) { _ in nil }
         #expect(!answer.isComplete)
     }
 
     @Test func anErrorIsThrown() {
-        var answer = LinkAnswer<Int>(.addresses(namespace: 3), sequence: 7)
+        var answer = NetlinkResponse<Int>(.addresses(namespace: 3), sequence: 7)
         let error = Self.message(
             type: UInt16(NLMSG_ERROR), sequence: 7, body: [0xEA, 0xFF, 0xFF, 0xFF])
         #expect(throws: HostNetworkError.self) { try answer.append(error[...]) { _ in nil } }
@@ -120,7 +120,7 @@ import Testing
     @Test func anEventWithoutALinkLeadsToAList() {
         var changes = LinkChanges()
         changes.parse(Self.message(type: 16, sequence: 0, body: [0, 0])[...], from: nil)
-        #expect(changes == LinkChanges(concernsHost: true))
+        #expect(changes == LinkChanges(needsLinkDump: true))
     }
 
     /// The event of a port that leaves its bridge has the same type as that of a removed link.

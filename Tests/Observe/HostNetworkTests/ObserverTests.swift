@@ -12,9 +12,11 @@ import Testing
 
     init() throws { try Needs.networkNamespaces() }
 
-    private static func addresses(_ picture: HostPicture, _ vmid: UInt32) -> [String]? {
-        picture.guests[vmid]?.inside?.first { $0.name == "eth0" }?.addresses.map(\.description)
-            .filter { !$0.hasPrefix("fe80") }
+    private static func addresses(_ picture: ObservedHost, _ vmid: UInt32) -> [String]? {
+        picture.guests[vmid]?.containerInterfaces?.first { $0.name == "eth0" }?.addresses.map(
+            \.description
+        )
+        .filter { !$0.hasPrefix("fe80") }
     }
 
     @Test(arguments: [true, false])
@@ -24,14 +26,17 @@ import Testing
         try host.configure(200, Self.settings)
         let listener = try host.observe()
         let stopped = try await listener.wait { $0.guests[200] != nil }
-        #expect(stopped.node == "pve1" && stopped.places.isCertain)
-        #expect(stopped.guests[200]?.isRunning == false && stopped.guests[200]?.inside == nil)
+        #expect(stopped.node == "pve1" && stopped.locations.hasQuorum)
+        #expect(
+            stopped.guests[200]?.isRunning == false
+                && stopped.guests[200]?.containerInterfaces == nil)
 
         try host.start(200, mac: Self.mac, isPrivileged: isPrivileged)
         let started = try await listener.wait { Self.addresses($0, 200) == [] }
         #expect(started.guests[200]?.isRunning == true)
         #expect(
-            started.guests[200]?.inside?.first { $0.name == "eth0" }?.mac?.description == Self.mac)
+            started.guests[200]?.containerInterfaces?.first { $0.name == "eth0" }?.mac?.description
+                == Self.mac)
 
         try host.run("ip address add 192.0.2.5/24 dev eth0", in: 200)
         _ = try await listener.wait { Self.addresses($0, 200) == ["192.0.2.5/24"] }
@@ -41,7 +46,7 @@ import Testing
 
         try host.stop(200)
         let ended = try await listener.wait { $0.guests[200]?.isRunning == false }
-        #expect(ended.guests[200]?.inside == nil)
+        #expect(ended.guests[200]?.containerInterfaces == nil)
     }
 
     /// The kernel gives the number of a namespace that is gone to another one.
@@ -70,9 +75,10 @@ import Testing
         try host.configure(300, "hostname: far\n", on: "pve2")
         _ = try host.observe()
         let (reported, reporter) = AsyncStream.makeStream(of: String.self)
-        let connection = try ObserverConnection(path: host.socket, requests: [.others]) { event in
+        let connection = try ObserverConnection(path: host.socket, requests: [.remoteGuests]) {
+            event in
             guard case .frames(let frames) = event else { return }
-            for case .elsewhere(let node, let guest) in frames {
+            for case .remoteGuest(let node, let guest) in frames {
                 reporter.yield("\(guest.vmid) \(node) \(guest.settings["hostname"] ?? "-")")
             }
         }
@@ -105,7 +111,7 @@ import Testing
         let picture = try await listener.wait { $0.guests[201] != nil }
         #expect(picture.guests.keys.sorted() == [201])
         try host.configure(201, nil)
-        let empty = try await listener.wait { $0.guests.isEmpty && $0.places.nodes.isEmpty }
-        #expect(empty.places.isCertain)
+        let empty = try await listener.wait { $0.guests.isEmpty && $0.locations.nodes.isEmpty }
+        #expect(empty.locations.hasQuorum)
     }
 }

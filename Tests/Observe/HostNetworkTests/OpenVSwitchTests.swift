@@ -49,7 +49,7 @@ import Testing
                 index: 9, name: "veth200i0", kind: .veth, master: 1, below: 2, namespaceBelow: 0),
             Link(index: 10, name: "vlan9", kind: own),
         ]
-        let switched = SwitchedLinks(links, [:], openVSwitch)
+        let switched = OVSLinkTable(links, [:], openVSwitch)
         return LinkTable(switched.all, vlans: switched.vlans)
     }
 

@@ -65,40 +65,41 @@ enum Frames {
         let requested: [UInt8] = [53, 1, 3, 50, 4] + octets
         let grant: [UInt8] = [0, 53, 1, 5, 1, 4, 255, 255, 252, 0, 51, 4, 0, 1, 0x51, 0x80]
         let asked = {
-            PortFrame.leaseRequest(address, transaction: 7, isRenewal: $0, isFirmware: $1)
+            PortFrame.dhcpRequest(address, transaction: 7, isRenewal: $0, isFirmware: $1)
         }
         return [
-            (Frames.arp(1, from: octets, for: [10, 0, 0, 1]), false, .request(sender: address)),
+            (Frames.arp(1, from: octets, for: [10, 0, 0, 1]), false, .arpRequest(sender: address)),
             (
                 Frames.arp(2, from: octets, for: [10, 0, 0, 1]), false,
-                IPAddress("10.0.0.1").map { .reply(sender: address, to: $0) }
+                IPAddress("10.0.0.1").map { .arpReply(sender: address, to: $0) }
             ),
-            (Frames.arp(1, from: [0, 0, 0, 0], for: octets), false, .probe(address)),
+            (Frames.arp(1, from: [0, 0, 0, 0], for: octets), false, .arpProbe(address)),
             (
                 Frames.arp(
                     1, from: octets, for: [10, 0, 0, 1], by: Frames.other, as: Frames.other),
-                false, MACAddress("bc:24:11:00:00:65").map { .otherRequest(sender: address, $0) }
+                false,
+                MACAddress("bc:24:11:00:00:65").map { .arpRequestFromOtherMAC(sender: address, $0) }
             ),
             (
                 Frames.dhcp(isAnswer: false, options: [53, 1, 1, 80, 0]), false,
-                .rapidSearch(transaction: 7)
+                .dhcpRapidCommitDiscover(transaction: 7)
             ),
             (
                 Frames.dhcp(isAnswer: false, own: octets, options: [53, 1, 7]), false,
-                .leaseEnd(address)
+                .dhcpRelease(address)
             ),
             (
                 Frames.dhcp(isAnswer: false, options: [53, 1, 4, 50, 4] + octets), false,
-                .leaseDecline(address)
+                .dhcpDecline(address)
             ),
             (
                 Frames.dhcp(isAnswer: true, options: [53, 1, 6, 54, 4, 0, 0, 0, 9]), true,
-                .leaseRefusal(transaction: 7, server: 9)
+                .dhcpNak(transaction: 7, server: 9)
             ),
-            (Frames.arp(1, from: octets, for: octets), false, .announcement(address)),
-            (Frames.ipv4(from: octets), false, .source(address)),
-            (Frames.discovery, false, IPAddress("2001:db8::1").map(PortFrame.discovery)),
-            (Frames.dhcp(isAnswer: false, options: [53, 1, 1]), false, .serverSearch),
+            (Frames.arp(1, from: octets, for: octets), false, .gratuitousARP(address)),
+            (Frames.ipv4(from: octets), false, .packetSource(address)),
+            (Frames.discovery, false, IPAddress("2001:db8::1").map(PortFrame.neighbourDiscovery)),
+            (Frames.dhcp(isAnswer: false, options: [53, 1, 1]), false, .dhcpDiscover),
             (Frames.dhcp(isAnswer: false, options: requested), false, asked(false, false)),
             (
                 Frames.dhcp(isAnswer: false, own: octets, options: [53, 1, 3]), false,
@@ -111,7 +112,7 @@ enum Frames {
             ),
             (
                 Frames.dhcp(isAnswer: true, given: octets, options: grant), true,
-                .leaseGrant(address, transaction: 7, prefixLength: 22, seconds: 86_400)
+                .dhcpAck(address, transaction: 7, prefixLength: 22, seconds: 86_400)
             ),
         ]
     }
@@ -129,7 +130,7 @@ enum Frames {
         let frame = Frames.dhcp(isAnswer: true, given: octets, options: [53, 1, 5] + option)
         #expect(
             read(frame, isOutgoing: true)
-                == .leaseGrant(address, transaction: 7, prefixLength: nil, seconds: nil))
+                == .dhcpAck(address, transaction: 7, prefixLength: nil, seconds: nil))
     }
 
     /// The message begins at octet 42 of the frame.
@@ -139,7 +140,7 @@ enum Frames {
             isAnswer: true, given: octets, options: [53, 1, 5, 52, 1, overload])
         frame.replaceSubrange(150..<157, with: [51, 4, 0, 0, 1, 0, 255])
         frame.replaceSubrange(86..<93, with: [1, 4, 255, 255, 255, 0, 255])
-        let grant = PortFrame.leaseGrant(
+        let grant = PortFrame.dhcpAck(
             address, transaction: 7, prefixLength: [2, 3].contains(overload) ? 24 : nil,
             seconds: [1, 3].contains(overload) ? 256 : nil)
         #expect(read(frame, isOutgoing: true) == grant)
@@ -148,9 +149,9 @@ enum Frames {
 
     @Test func informAndFirmwareAreNoSearchOfTheSystem() {
         let firmware: [UInt8] = [53, 1, 1, 60, 9] + "PXEClient".utf8
-        #expect(read(Frames.dhcp(isAnswer: false, options: firmware)) == .leaseSearch)
+        #expect(read(Frames.dhcp(isAnswer: false, options: firmware)) == .dhcpOther)
         #expect(
-            read(Frames.dhcp(isAnswer: false, own: octets, options: [53, 1, 8])) == .leaseSearch)
+            read(Frames.dhcp(isAnswer: false, own: octets, options: [53, 1, 8])) == .dhcpOther)
         let answer = Frames.dhcp(isAnswer: true, own: octets, options: [53, 1, 5])
         #expect(read(answer, isOutgoing: true) == nil)
     }
@@ -204,14 +205,15 @@ enum Frames {
 extension PortFrame {
     fileprivate var address: IPAddress? {
         switch self {
-        case .request(let address), .otherRequest(let address, _), .reply(let address, _, _),
-            .probe(let address), .announcement(let address), .source(let address),
-            .discovery(let address), .leaseRequest(let address, _, _, _, _),
-            .leaseDecline(let address),
-            .leaseGrant(let address, _, _, _), .leaseEnd(let address):
+        case .arpRequest(let address), .arpRequestFromOtherMAC(let address, _),
+            .arpReply(let address, _, _),
+            .arpProbe(let address), .gratuitousARP(let address), .packetSource(let address),
+            .neighbourDiscovery(let address), .dhcpRequest(let address, _, _, _, _),
+            .dhcpDecline(let address),
+            .dhcpAck(let address, _, _, _), .dhcpRelease(let address):
             address
         case .dhcpv6(let message): message.addresses.first?.address
-        case .leaseSearch, .serverSearch, .rapidSearch, .linkLocalProbe, .leaseRefusal: nil
+        case .dhcpOther, .dhcpDiscover, .dhcpRapidCommitDiscover, .linkLocalProbe, .dhcpNak: nil
         }
     }
 }

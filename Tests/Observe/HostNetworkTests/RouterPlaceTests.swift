@@ -11,7 +11,7 @@ import Testing
         var model = HostModel()
         _ = model.apply(table)
         return Set(
-            model.routerPlaces().map { place in
+            model.routerCapturePoints().map { place in
                 let name = table[place.index]?.name ?? "?"
                 #expect(place.isPort == (name != place.link.bridge))
                 return "\(name): \(place.link.bridge) \(place.link.vlan?.number ?? 0)"

@@ -107,7 +107,7 @@ final class TestHost {
 /// What the observer reports, as it comes in.
 final class Listener: Sendable {
     private final class State: Sendable {
-        let picture = Mutex(HostPicture())
+        let picture = Mutex(ObservedHost())
         /// Yields when something was reported; `nil` while nobody waits.
         let bell = Mutex<AsyncStream<Void>.Continuation?>(nil)
 
@@ -115,7 +115,7 @@ final class Listener: Sendable {
             picture.withLock { picture in
                 switch event {
                 case .frames(let frames): for frame in frames { _ = picture.apply(frame) }
-                case .ended: picture = HostPicture()
+                case .ended: picture = ObservedHost()
                 }
             }
             _ = bell.withLock { $0?.yield() }
@@ -130,14 +130,14 @@ final class Listener: Sendable {
     }
 
     /// Waits until what was reported is as wanted, and returns it.
-    func wait(for isWanted: (HostPicture) -> Bool) async throws -> HostPicture {
+    func wait(for isWanted: (ObservedHost) -> Bool) async throws -> ObservedHost {
         let (rings, bell) = AsyncStream.makeStream(
             of: Void.self, bufferingPolicy: .bufferingNewest(1))
         state.bell.withLock { $0 = bell }
         bell.yield()
         for await _ in rings {
             let current = state.picture.withLock { $0 }
-            if current.isWhole, isWanted(current) { return current }
+            if current.isComplete, isWanted(current) { return current }
         }
         throw CancellationError()
     }

@@ -28,7 +28,7 @@ final class EnrolmentLab {
             + UUID().uuidString
         try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
         place = ClusterDirectory(path: "\(path)/common")
-        timing.pause = .milliseconds(2)
+        timing.retryInterval = .milliseconds(2)
     }
 
     deinit { try? FileManager.default.removeItem(atPath: path) }
@@ -41,7 +41,8 @@ final class EnrolmentLab {
             throw OperationError.refused(reason: "no address", remedy: "")
         }
         var request = EnrolmentRequest(
-            place: place, dataDirectory: data(host), name: name ?? host, addresses: [address],
+            clusterDirectory: place, dataDirectory: data(host), name: name ?? host,
+            addresses: [address],
             clusterName: "lab", nowSeconds: now)
         request.timing = timing
         return request
@@ -63,7 +64,7 @@ final class EnrolmentLab {
             let files = try CredentialFiles.read(in: data),
             let identity = try NodeIdentity.read(in: data), let cluster = identity.cluster
         else { throw OperationError.refused(reason: "no credentials", remedy: "") }
-        if let objection = files.objection(uri: identity.uri(in: cluster), nowSeconds: now) {
+        if let objection = files.rejectionReason(uri: identity.uri(in: cluster), nowSeconds: now) {
             throw OperationError.refused(reason: objection, remedy: "")
         }
         return files

@@ -33,7 +33,7 @@ struct TagLedger: VersionedDocument, Equatable {
     /// Keyed by VMID.
     var guests: [Int: Entry] = [:]
 
-    var objection: String? { nil }
+    var validationError: String? { nil }
 
     subscript(vmid: UInt32) -> Entry {
         get { guests[Int(vmid)] ?? Entry() }

@@ -47,7 +47,7 @@ package actor TagWatch {
     /// - Parameter changed: sent when the cluster's state has changed.
     /// - Parameter rollbacks: the guests that were rolled back since the last call.
     package func run(
-        changed: Signal, picture: @Sendable () -> HostPicture?,
+        changed: Signal, picture: @Sendable () -> ObservedHost?,
         rollbacks: @Sendable () -> Set<UInt32>
     ) async {
         guard configuration.writesAddressTags != nil else { return show([:], problems: []) }
@@ -83,7 +83,7 @@ package actor TagWatch {
 
     /// Compares each guest's tags with the wanted ones and updates the status. Returns the next
     /// write to make, preferring a wrong tag to a missing one.
-    private func compare(_ picture: HostPicture) async -> Attempt? {
+    private func compare(_ picture: ObservedHost) async -> Attempt? {
         await choose(for: Array(picture.guests.keys))
         forgetDeparted(picture)
         var answers: [UInt32: AddressTagsAnswer] = [:]
@@ -128,12 +128,12 @@ package actor TagWatch {
 
     /// Forgets the recorded tags of guests that left this host or are being restored or rolled
     /// back, so that losing them does not count as a removal by another program.
-    private func forgetDeparted(_ picture: HostPicture) {
-        guard picture.places.isCertain, picture.problem == nil else { return }
+    private func forgetDeparted(_ picture: ObservedHost) {
+        guard picture.locations.hasQuorum, picture.problem == nil else { return }
         attempts = attempts.filter { picture.guests[$0.key] != nil }
         for vmid in ledger.guests.keys.compactMap(UInt32.init(exactly:)) {
             let guest = picture.guests[vmid]
-            if picture.places.nodes[vmid] == nil {
+            if picture.locations.nodes[vmid] == nil {
                 ledger[vmid] = .init()
             } else if guest == nil || ["create", "rollback"].contains(guest?.settings["lock"]) {
                 ledger[vmid].tags = []
@@ -144,11 +144,11 @@ package actor TagWatch {
     /// Why a guest's tags are not right yet, and the write if it is due.
     private func plan(
         _ request: TagRequest, _ present: Set<AddressTag>, _ kind: Guest.Kind,
-        _ picture: HostPicture
+        _ picture: ObservedHost
     ) -> (reason: String, write: Attempt?) {
         let vmid = request.vmid
         let now = Int64(WallClock.nowSeconds())
-        guard picture.places.isCertain else { return ("the Proxmox cluster has no quorum", nil) }
+        guard picture.locations.hasQuorum else { return ("the Proxmox cluster has no quorum", nil) }
         let path = TaggedFile.path(of: vmid, kind, on: picture.node)
         guard let file = FileStamp(path) else { return ("\(path) cannot be found", nil) }
         // Once the file has rested, the observer has also seen pipam's own last write.

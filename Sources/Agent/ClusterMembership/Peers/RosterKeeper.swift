@@ -41,7 +41,7 @@ final class RosterKeeper: Sendable {
 
     /// Records the first entry of a term, which this node has applied.
     func recordTerm(at entry: LogPosition, after former: UInt64) {
-        let new = TermHistory.Beginning(term: entry.term, index: entry.index, formerTerm: former)
+        let new = TermHistory.TermStart(term: entry.term, index: entry.index, formerTerm: former)
         update { $0.terms = TermHistory.adding(new, to: $0.terms ?? []) }
     }
 

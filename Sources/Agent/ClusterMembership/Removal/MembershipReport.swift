@@ -67,7 +67,7 @@ struct MembershipKnowledge: Sendable {
         guard !isOldCopy, let terms, let theirs = comparableTerms(of: sender, in: report) else {
             return false
         }
-        return theirs.isBranch(of: terms)
+        return theirs.hasDiverged(from: terms)
     }
 
     /// Whether the sender says that it is an old copy, or lacks a start that this node knows of.
@@ -99,7 +99,7 @@ struct MembershipKnowledge: Sendable {
         if members[sender] != nil {
             let theirs = comparableTerms(of: sender, in: report)
             return report.standing?.receiverStart.map(starts.lacks) == true
-                || theirs.map { terms?.isBranch(of: $0) == true } == true
+                || theirs.map { terms?.hasDiverged(from: $0) == true } == true
         }
         guard isForgotten(sender, by: report), let listed = report.contact(of: own) else {
             return false

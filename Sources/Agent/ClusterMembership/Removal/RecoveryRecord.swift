@@ -56,5 +56,5 @@ extension RecoveryRecord: VersionedDocument {
     static let version = 1
     static let maximumOctets = 1 << 20
 
-    var objection: String? { nil }
+    var validationError: String? { nil }
 }

@@ -5,7 +5,7 @@ import NodeEnrolment
 
 /// `removed.json` in the data directory: this node is no member any more, whatever its log says.
 struct RemovalRecord: Equatable, Sendable {
-    private static let fileName = MemberRoster.removalName
+    private static let fileName = MemberRoster.removedMarkerName
 
     private(set) var version: Int = Self.version
     /// The replica ID that was removed. A recovery gives the node a new one, which voids this
@@ -63,5 +63,5 @@ extension RemovalRecord: VersionedDocument {
     static let version = 1
     static let maximumOctets = 4_096
 
-    var objection: String? { nil }
+    var validationError: String? { nil }
 }

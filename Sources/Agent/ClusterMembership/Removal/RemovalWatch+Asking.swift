@@ -169,6 +169,6 @@ extension RemovalWatch {
         guard let octets = try? await peers.request(to: leader, request, within: Self.timeout),
             let report = PeerJSON.decode(MembershipReport.self, octets)
         else { return false }
-        return report.standing?.terms?.isBranch(of: own) != true
+        return report.standing?.terms?.hasDiverged(from: own) != true
     }
 }

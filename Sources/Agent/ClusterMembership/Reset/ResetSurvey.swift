@@ -76,8 +76,8 @@ extension ResetSurvey {
             roster.members + Self.memberThatReported(of: removal), files, configuration)
         let probe = identity.flatMap { MemberProbe($0, configuration, nowSeconds: nowSeconds) }
         let reports = await probe?.ask(nodes, as: name) ?? [:]
-        (canAsk, damage) = (probe != nil, files.damage)
-        vacantDirectory = files.isVacant ? files.place?.path : nil
+        (canAsk, damage) = (probe != nil, files.sharedDirectoryError)
+        vacantDirectory = files.sharedDirectoryHasNoCluster ? files.clusterDirectory?.path : nil
         contacts = nodes.filter { other in
             // A former member may have been recovered, and have removed this host in turn.
             let isFormer = roster.former.contains(other.node)
@@ -121,7 +121,7 @@ extension ResetSurvey {
         _ members: [MemberRoster.Entry], _ files: EnrolmentReset, _ configuration: Configuration
     ) -> [MemberRoster.Entry] {
         let own = Set((try? configuration.cluster.memberAddresses().map(\.text)) ?? [])
-        let hosts = files.place?.hosts
+        let hosts = files.clusterDirectory?.hosts
         let entries = members + files.nodes.map { .init($0, isVoter: false) }
         let merged = Dictionary(entries.map { ($0.node, $0) }) { member, enrolled in
             MemberRoster.Entry(
@@ -142,9 +142,9 @@ extension ResetSurvey.Other {
         _ entry: MemberRoster.Entry, _ files: EnrolmentReset, report: MembershipReport?
     ) {
         let isByToken =
-            files.place == nil
-            || files.nodes.contains { $0.node == entry.node && $0.vouchedBy != nil }
-        let isSplitOff = !isByToken && files.place?.hosts?.lacks(entry.name) == true
+            files.clusterDirectory == nil
+            || files.nodes.contains { $0.node == entry.node && $0.admittedBy != nil }
+        let isSplitOff = !isByToken && files.clusterDirectory?.hosts?.lacks(entry.name) == true
         self.init(
             name: entry.name, isVoter: entry.isVoter, isWitness: entry.isWitness,
             sharesDirectory: !isByToken && !isSplitOff, isSplitOff: isSplitOff, report: report)

@@ -45,9 +45,9 @@ struct CertificateRenewal: Sendable {
             return true
         }
         let now = Int64(clamping: await runtime.stateStore.plausibleSeconds())
-        if let report = try await Enrolment.ensure(configuration, nowSeconds: now) {
-            for line in report.done { runtime.logger.notice("certificates: \(line)") }
-            if let obstacle = report.obstacle { throw obstacle }
+        if let report = try await Enrolment.enrolStandaloneHost(configuration, nowSeconds: now) {
+            for line in report.actions { runtime.logger.notice("certificates: \(line)") }
+            if let obstacle = report.postponedBy { throw obstacle }
             return true
         }
         let enrolment = try TokenEnrolment(dataDirectory: configuration.dataDirectory)
@@ -81,7 +81,7 @@ struct CertificateRenewal: Sendable {
     private func fetchCA(_ enrolment: TokenEnrolment) async throws -> Bool {
         guard runtime.configuration.cluster.role == .full else { return true }
         let data = try DataDirectory.open(runtime.configuration.dataDirectory)
-        guard try data.subdirectory(ClusterDirectory.ownFolder) == nil else { return true }
+        guard try data.subdirectory(ClusterDirectory.localFolder) == nil else { return true }
         guard let answer = await askMembers(EnrolmentPeerRequest.authority.octets) else {
             return false
         }

@@ -29,7 +29,7 @@ extension ClusterRuntime {
         let data = try DataDirectory.open(configuration.dataDirectory)
         // The host may have been enrolled after the agent's start.
         var identity = start.identity
-        let replica = identity.renumbered()
+        let replica = identity.assignNewReplicaID()
         guard let id = ReplicaID(replica.number) else {
             preconditionFailure("replica 0 is nobody")
         }

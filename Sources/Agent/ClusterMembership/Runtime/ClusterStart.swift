@@ -30,7 +30,7 @@ package struct ClusterStart: Sendable {
         _ configuration: Configuration, nowSeconds: UInt64
     ) async throws -> ClusterStart {
         let now = Int64(nowSeconds)
-        let report = try await Enrolment.ensure(configuration, nowSeconds: now)
+        let report = try await Enrolment.enrolStandaloneHost(configuration, nowSeconds: now)
         let data = try DataDirectory.open(configuration.dataDirectory)
         var identity = try NodeIdentity.loadOrCreate(in: data, nowSeconds: now)
         try StagedRecovery.finish(in: data, of: identity)

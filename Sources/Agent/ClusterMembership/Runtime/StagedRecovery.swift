@@ -37,7 +37,7 @@ struct StagedRecovery {
                 try staged.move(log, into: data)
             }
             // It was about the former number.
-            try data.remove(MemberRoster.removalName)
+            try data.remove(MemberRoster.removedMarkerName)
             try staged.move(RecoveryRecord.fileName, into: data)
         }
         // It does no harm, so a disk that cannot be written must not stop the start.

@@ -12,8 +12,7 @@ import Threads
 
 /// Reads guests from the Proxmox API at regular times, and hands them to the proposer.
 package struct ClusterWatch: Sendable {
-    /// The pause between collections while somebody waits for the rest of one.
-    private static let waitersPause = Duration.milliseconds(100)
+    private static let pauseWhileCallersWait = Duration.milliseconds(100)
 
     private let source: ProxmoxSource
     private let tokenOrigin: SecretOrigin?
@@ -30,15 +29,13 @@ package struct ClusterWatch: Sendable {
     private let parts: PartStatus
     private let logger: Logger
 
-    /// What is kept from one collection to the next.
-    private struct Progress {
+    private struct LoopState {
         var schedule: PollSchedule
-        var reported: ProblemReporter
-        var findings: FindingReporter
+        var problemLogger: ProblemLogger
+        var withheldLogger: WithheldNameLogger
         var memory = MemoryReclaimer()
         var waiters = CollectionWaiters()
-        /// The token's privileges were checked once.
-        var isTokenTested = false
+        var hasCheckedToken = false
     }
 
     /// Creates the watch; `run` starts polling.
@@ -71,7 +68,7 @@ package struct ClusterWatch: Sendable {
 
     /// Polls the Proxmox API for guests until the task is cancelled.
     package func run() async {
-        host.whenPollIsDue.withLock { [requests] in $0 = { requests.wake() } }
+        host.onPollDue.withLock { [requests] in $0 = { requests.wake() } }
         await withTaskGroup { group in
             group.addTask { await notifier.run() }
             await collectRepeatedly()
@@ -80,11 +77,12 @@ package struct ClusterWatch: Sendable {
     }
 
     private func collectRepeatedly() async {
-        var progress = Progress(
+        var progress = LoopState(
             schedule: PollSchedule(
                 quickInterval: quickInterval, fullInterval: fullInterval, now: .now),
-            reported: ProblemReporter(logger: logger), findings: FindingReporter(logger: logger))
-        await testToken(&progress)
+            problemLogger: ProblemLogger(logger: logger),
+            withheldLogger: WithheldNameLogger(logger: logger))
+        await checkToken(&progress)
         // Reported after the first collection: until then, a restored state is busy with its zones.
         var restored = await stateStore.read { Set($0.guests.keys) }
         var level = await stateStore.read(\.level)
@@ -94,41 +92,43 @@ package struct ClusterWatch: Sendable {
             level = await stateStore.read(\.level)
             let started = ContinuousClock.now
             let assignment = await assignment()
-            await source.leave(host.seenContainers(at: started))
-            await source.expectChanges(of: host.drainPlugged())
-            if host.drainMissing() { progress.schedule.missesGuests = true }
+            await source.leave(host.containersWithAddresses(at: started))
+            await source.expectChanges(of: host.drainVMsToPoll())
+            if host.drainHasMissingGuests() { progress.schedule.hasMissingGuests = true }
             let depth = progress.schedule.next(
                 at: started, in: assignment.scope,
-                isAskedFor: requests.isAskedFor || level != former
+                hasWaiters: requests.hasWaiters || level != former
                     || progress.waiters.needsRepeat(in: assignment.scope),
                 isQuiet: host.isQuiet(in: assignment.scope, at: started)
-            ) { !assignment.isLeader && requests.isListLeft(at: started) }
-            if depth == .full, progress.waiters.begin(for: requests, in: assignment.scope) {
+            ) { !assignment.isLeader && requests.canSkipGuestList(at: started) }
+            if depth == .full, progress.waiters.adoptCallers(from: requests, in: assignment.scope) {
                 await source.requestPolls()
             }
             let failure = await collect(depth, assignment, &progress)
             if Task.isCancelled { break }
-            if failure != nil { progress.schedule.fail() }
+            if failure != nil { progress.schedule.recordFailure() }
             progress.schedule.hasProblem = parts.current.problems.problems(of: .api)
                 .contains(where: \.isError)
-            if !progress.schedule.isCollectingInFull { await answer(&progress.waiters, failure) }
+            if !progress.schedule.isFullCollectionRunning {
+                await resumeWaiters(&progress.waiters, failure)
+            }
             if !restored.isEmpty {
-                await progress.findings.report(on: stateStore, checking: restored)
+                await progress.withheldLogger.log(on: stateStore, checking: restored)
                 restored = []
             }
             await pause(after: started, in: assignment.scope, progress.schedule)
         }
-        progress.waiters.begin(for: requests, in: .cluster)
-        progress.waiters.answer("the agent is stopping or reloading")
+        progress.waiters.adoptCallers(from: requests, in: .cluster)
+        progress.waiters.resumeAll("the agent is stopping or reloading")
     }
 
     /// Resumes the callers that wait for a full collection, or triggers another poll if its result
     /// is not complete enough for them yet.
-    private func answer(_ waiters: inout CollectionWaiters, _ failure: String?) async {
+    private func resumeWaiters(_ waiters: inout CollectionWaiters, _ failure: String?) async {
         guard !waiters.isEmpty else { return }
         let scope = await assignment().scope
         guard failure != nil || waiters.isSatisfied(in: scope) else {
-            await Task.pause(for: Self.waitersPause)
+            await Task.pause(for: Self.pauseWhileCallersWait)
             return requests.wake()
         }
         let unasked = await source.endRequestedPolls()
@@ -140,24 +140,24 @@ package struct ClusterWatch: Sendable {
             $0.lastUnasked = unasked
             $0.lastElsewhere = elsewhere
         }
-        waiters.answer(failure)
+        waiters.resumeAll(failure)
     }
 
     private func pause(
         after started: ContinuousClock.Instant, in scope: CollectionScope, _ schedule: PollSchedule
     ) async {
         // A request that came during a full collection is still open, but its signal is used up.
-        if requests.isAskedFor, !schedule.isCollectingInFull { requests.wake() }
-        if schedule.mayRest, host.isQuiet(in: scope, at: .now) {
+        if requests.hasWaiters, !schedule.isFullCollectionRunning { requests.wake() }
+        if schedule.mayPausePolling, host.isQuiet(in: scope, at: .now) {
             return await requests.wait(untilBeat: Collection.outlook)
         }
         await requests.wait(
             until: schedule.nextPoll(
-                after: started, renumberedAt: host.withValues { $0.renumberedAt }))
+                after: started, newAddressSeenAt: host.withValues { $0.newAddressSeenAt }))
     }
 
     /// Checks the token's privileges, and reports what changed about them.
-    private func testToken(_ progress: inout Progress) async {
+    private func checkToken(_ progress: inout LoopState) async {
         do throws(ProxmoxError) {
             let test = try await source.selfTest()
             let known = parts.current.source.gaps
@@ -165,8 +165,8 @@ package struct ClusterWatch: Sendable {
                 $0.gaps = test.problems
                 $0.cautions = test.cautions
             }
-            let cautions = progress.isTokenTested ? [] : test.cautions
-            progress.isTokenTested = true
+            let cautions = progress.hasCheckedToken ? [] : test.cautions
+            progress.hasCheckedToken = true
             for problem in test.problems.filter({ !known.contains($0) }) + cautions {
                 logger.warning("\(problem.message)", metadata: ["remedy": "\(problem.remedy)"])
             }
@@ -177,9 +177,9 @@ package struct ClusterWatch: Sendable {
     }
 
     /// Whether to check the token's privileges again: they are untested, had problems, or changed.
-    private func isTokenTestDue(_ progress: Progress) async -> Bool {
+    private func isTokenCheckDue(_ progress: LoopState) async -> Bool {
         let known = parts.current.source
-        guard progress.isTokenTested, known.gaps.isEmpty, known.cautions.isEmpty else {
+        guard progress.hasCheckedToken, known.gaps.isEmpty, known.cautions.isEmpty else {
             return true
         }
         return await source.isTestDue
@@ -187,7 +187,7 @@ package struct ClusterWatch: Sendable {
 
     /// Polls Proxmox once and proposes the changes. Returns the error text, or `nil` on success.
     private func collect(
-        _ depth: CollectionDepth, _ assignment: WatchAssignment, _ progress: inout Progress
+        _ depth: CollectionDepth, _ assignment: WatchAssignment, _ progress: inout LoopState
     ) async -> String? {
         let stateStore = stateStore
         do {
@@ -200,24 +200,24 @@ package struct ClusterWatch: Sendable {
             if collection.hosts.isEmpty, hosts.isEmpty { collection.hosts = fallbackHosts }
             progress.schedule.record(collection)
             let isFull = collection.endsFullCollection
-            if depth != .due { progress.reported.reportAnswer() }
+            if depth != .due { progress.problemLogger.logRecovery() }
             recordPoll(collection, depth)
             notifyOthers(collection, assignment, interval: progress.schedule.listInterval)
-            var findings = Findings(collection)
+            var findings = Observations(collection)
             if assignment.isLeader { findings.sdn = sdn(in: collection) }
             let outcome = try await proposer.propose(findings, assignment: assignment)
-            progress.reported.report(collection.problems + outcome.problems, isFull: isFull)
+            progress.problemLogger.log(collection.problems + outcome.problems, isFull: isFull)
             progress.waiters.record(collection, changed: outcome.changed)
             let touched = logCommitted(outcome)
             parts.set([], of: .guestReports)
             if !touched.isEmpty {
-                await progress.findings.report(on: stateStore, checking: touched)
+                await progress.withheldLogger.log(on: stateStore, checking: touched)
             }
-            progress.memory.collected(inFull: isFull, changed: touched.count)
-            if isFull, await isTokenTestDue(progress) { await testToken(&progress) }
+            progress.memory.releaseIfDue(inFull: isFull, changed: touched.count)
+            if isFull, await isTokenCheckDue(progress) { await checkToken(&progress) }
             return nil
         } catch let error as ProxmoxError {
-            return report(error, &progress)
+            return recordFailure(error, &progress)
         } catch {
             // The next collection finds the same changes again. Without a majority this can go on
             // for long, so it is logged once.
@@ -238,9 +238,9 @@ package struct ClusterWatch: Sendable {
     }
 
     /// Logs a failed poll, records it in the agent's status, and returns the error with its remedy.
-    private func report(_ error: ProxmoxError, _ progress: inout Progress) -> String {
+    private func recordFailure(_ error: ProxmoxError, _ progress: inout LoopState) -> String {
         guard error != .cancelled else { return "cancelled" }
-        progress.reported.report(error)
+        progress.problemLogger.log(error)
         parts.updateSource {
             $0.failure = Problem(failure: error, token: tokenOrigin)
             $0.failures += 1

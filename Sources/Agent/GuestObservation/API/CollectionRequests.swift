@@ -11,7 +11,7 @@ package final class CollectionRequests: Sendable {
     package typealias Outcome = String?
 
     /// More requests than this are refused.
-    private static let maximumWaiting = 64
+    private static let maximumWaiters = 64
 
     private let waiting = Mutex<[CheckedContinuation<Outcome, Never>]>([])
     private let notices = Mutex(ListNotices())
@@ -21,7 +21,7 @@ package final class CollectionRequests: Sendable {
     package func collect() async -> Outcome {
         await withCheckedContinuation { continuation in
             let isTaken = waiting.withLock { waiting in
-                guard waiting.count < Self.maximumWaiting else { return false }
+                guard waiting.count < Self.maximumWaiters else { return false }
                 waiting.append(continuation)
                 return true
             }
@@ -29,7 +29,7 @@ package final class CollectionRequests: Sendable {
                 signal.send()
             } else {
                 continuation.resume(
-                    returning: "\(Self.maximumWaiting) requests are already waiting")
+                    returning: "\(Self.maximumWaiters) requests are already waiting")
             }
         }
     }
@@ -45,8 +45,7 @@ package final class CollectionRequests: Sendable {
     /// Ends the wait, without asking for a full collection.
     func wake() { signal.send() }
 
-    /// Whether somebody waits for a collection.
-    var isAskedFor: Bool { waiting.withLock { !$0.isEmpty } }
+    var hasWaiters: Bool { waiting.withLock { !$0.isEmpty } }
 
     /// Removes and returns the callers that wait now. The caller of this has to resume them.
     func drain() -> [CheckedContinuation<Outcome, Never>] {
@@ -66,7 +65,7 @@ package final class CollectionRequests: Sendable {
 
     /// Whether this node can skip fetching the guest list, because the leader polls it and has seen
     /// no change to this node's guests.
-    func isListLeft(at now: ContinuousClock.Instant) -> Bool {
+    func canSkipGuestList(at now: ContinuousClock.Instant) -> Bool {
         notices.withLock { $0.isListLeft(at: now) }
     }
 }

@@ -4,7 +4,7 @@ import Proxmox
 /// The callers that wait for a full collection, and what it has changed so far.
 struct CollectionWaiters {
     /// How long callers wait for the addresses inside guests, after all else was read.
-    private static let patience = Duration.seconds(5)
+    private static let guestAddressTimeout = Duration.seconds(5)
 
     private var callers: [CheckedContinuation<CollectionRequests.Outcome, Never>] = []
     private var scope: CollectionScope?
@@ -16,7 +16,8 @@ struct CollectionWaiters {
 
     /// Takes over the callers at the beginning of a full collection. Returns whether any are new.
     @discardableResult
-    mutating func begin(for requests: CollectionRequests, in scope: CollectionScope) -> Bool {
+    mutating func adoptCallers(from requests: CollectionRequests, in scope: CollectionScope) -> Bool
+    {
         let new = requests.drain()
         callers += new
         self.scope = scope
@@ -27,7 +28,7 @@ struct CollectionWaiters {
         guard !isEmpty else { return }
         self.changed.formUnion(changed)
         awaitsGuests = collection.awaitsGuests
-        if collection.endsFullCollection { deadline = deadline ?? .now + Self.patience }
+        if collection.endsFullCollection { deadline = deadline ?? .now + Self.guestAddressTimeout }
     }
 
     /// Whether the full collection must be repeated for the callers, because this node's scope has
@@ -40,7 +41,7 @@ struct CollectionWaiters {
         !needsRepeat(in: present) && (!awaitsGuests || (deadline ?? .now) <= .now)
     }
 
-    mutating func answer(_ outcome: CollectionRequests.Outcome) {
+    mutating func resumeAll(_ outcome: CollectionRequests.Outcome) {
         for caller in callers { caller.resume(returning: outcome) }
         self = Self()
     }

@@ -12,7 +12,7 @@ struct PollSchedule {
     /// less often. 10,000 guests take 3 MiB.
     static let listOctetsPerSecond = 2.0 * 1024 * 1024
     /// How much later a full collection may come while the host reports all guests in scope.
-    static let quietPause = Duration.seconds(600)
+    static let quietHostExtraDelay = Duration.seconds(600)
     /// The interval between full collections while the API has a problem, since only a full one
     /// shows that it is over. Very large guest lists lengthen it.
     static let recheckInterval = Duration.seconds(8)
@@ -26,13 +26,13 @@ struct PollSchedule {
     /// When the last full collection began.
     private var lastFull: ContinuousClock.Instant
     private var scope: CollectionScope?
-    private var fullBegan: ContinuousClock.Instant?
+    private var fullCollectionStart: ContinuousClock.Instant?
     private var listOctets = 0
-    private var isBusy = false
+    private var hasPendingCalls = false
     private var isIdle = false
     /// A known guest is missing from Proxmox's list. A full collection follows at once, since a
     /// guest that replaces it may be waiting for proof of the deletion.
-    var missesGuests = false
+    var hasMissingGuests = false
     /// The API has a problem that fails `pipam health`.
     var hasProblem = false
 
@@ -44,11 +44,12 @@ struct PollSchedule {
         lastFull = now
     }
 
-    /// Whether a full collection is under way.
-    var isCollectingInFull: Bool { fullBegan != nil }
+    var isFullCollectionRunning: Bool { fullCollectionStart != nil }
 
     /// Whether polling may pause for `Collection.outlook`, provided the observer reports no change.
-    var mayRest: Bool { isIdle && !isCollectingInFull && !missesGuests && !hasProblem }
+    var mayPausePolling: Bool {
+        isIdle && !isFullCollectionRunning && !hasMissingGuests && !hasProblem
+    }
 
     /// How long to wait after the list of guests was read before it is read again.
     var listInterval: Duration {
@@ -64,21 +65,22 @@ struct PollSchedule {
     /// What to read now.
     ///
     /// - Parameter scope: the part of the cluster that this node reads.
-    /// - Parameter isAskedFor: somebody waits for a full collection.
+    /// - Parameter hasWaiters: somebody waits for a full collection.
     /// - Parameter isQuiet: the host itself reports all guests there, and nothing has happened to
     ///   them.
     /// - Parameter isListLeft: another member reads the list, and has seen no change of this node's
     ///   guests.
     mutating func next(
-        at now: ContinuousClock.Instant, in scope: CollectionScope, isAskedFor: Bool,
+        at now: ContinuousClock.Instant, in scope: CollectionScope, hasWaiters: Bool,
         isQuiet: Bool = false, isListLeft: () -> Bool
     ) -> CollectionDepth {
         defer { self.scope = scope }
-        let isFullDue = now >= (nextRecheck ?? (isQuiet ? nextFull + Self.quietPause : nextFull))
-        if fullBegan == nil, isFullDue || isAskedFor || missesGuests {
-            fullBegan = now
+        let isFullDue =
+            now >= (nextRecheck ?? (isQuiet ? nextFull + Self.quietHostExtraDelay : nextFull))
+        if fullCollectionStart == nil, isFullDue || hasWaiters || hasMissingGuests {
+            fullCollectionStart = now
             lastFull = now
-            missesGuests = false
+            hasMissingGuests = false
             nextList = now + listInterval
             return .full
         }
@@ -93,37 +95,40 @@ struct PollSchedule {
     /// Called after a collection that succeeded.
     mutating func record(_ collection: Collection) {
         if collection.listOctets > 0 { listOctets = collection.listOctets }
-        isBusy = collection.pendingGuests > 0
+        hasPendingCalls = collection.pendingGuests > 0
         isIdle = collection.isIdle
-        if collection.missesGuests { missesGuests = true }
-        guard collection.endsFullCollection, let began = fullBegan else { return }
+        if collection.missesGuests { hasMissingGuests = true }
+        guard collection.endsFullCollection, let began = fullCollectionStart else { return }
         nextFull = began + fullInterval
-        fullBegan = nil
+        fullCollectionStart = nil
     }
 
     /// Called after a collection that failed, or whose results were lost: everything is read again.
-    mutating func fail() {
-        fullBegan = nil
-        isBusy = false
+    mutating func recordFailure() {
+        fullCollectionStart = nil
+        hasPendingCalls = false
         isIdle = false
     }
 
     /// When to begin the next collection after one that began at `time`.
     ///
-    /// - Parameter renumberedAt: when a VM was last heard with a new address. It takes a moment to
-    ///   set it, so its guest agent is asked again soon.
+    /// - Parameter newAddressSeenAt: when a VM was last heard with a new address. It takes a moment
+    ///   to set it, so its guest agent is asked again soon.
     func nextPoll(
-        after time: ContinuousClock.Instant, renumberedAt: ContinuousClock.Instant? = nil
+        after time: ContinuousClock.Instant, newAddressSeenAt: ContinuousClock.Instant? = nil
     ) -> ContinuousClock.Instant {
-        if missesGuests, !isCollectingInFull { return time }
-        if let renumberedAt, time - renumberedAt < .seconds(3) { return time + .milliseconds(400) }
+        if hasMissingGuests, !isFullCollectionRunning { return time }
+        if let newAddressSeenAt, time - newAddressSeenAt < .seconds(3) {
+            return time + .milliseconds(400)
+        }
         let interval =
-            isBusy || isCollectingInFull ? min(quickInterval, Self.busyInterval) : quickInterval
+            hasPendingCalls || isFullCollectionRunning
+            ? min(quickInterval, Self.busyInterval) : quickInterval
         // If the list is due shortly after the next collection, that collection is put off until
         // then.
         let isListNext = nextList > time + interval && nextList < time + interval * 1.5
         let usual = isListNext ? nextList : time + interval
-        guard let nextRecheck, !isCollectingInFull else { return usual }
+        guard let nextRecheck, !isFullCollectionRunning else { return usual }
         // After a failure the check is overdue, and is not repeated faster than this.
         return min(usual, nextRecheck > time ? nextRecheck : time + Self.recheckInterval)
     }

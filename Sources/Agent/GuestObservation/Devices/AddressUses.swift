@@ -8,7 +8,7 @@ struct AddressUses: Sendable {
     /// A device seen on a bridge, to be reported to the cluster.
     struct Finding: Sendable {
         /// Why a sender may be no separate device, which only this host's kernel can check.
-        enum Doubt: Hashable, Sendable {
+        enum KernelCheck: Hashable, Sendable {
             /// The sender has an address of this host, and may be another NIC of the host's.
             case ownAddress
             /// The sender has the address of a guest of this host, and may be inside that guest.
@@ -17,9 +17,8 @@ struct AddressUses: Sendable {
 
         let pool: ClaimPool
         var device: Device
-        /// Whether the MAC address is no guest's.
-        let isForeign: Bool
-        var doubt: Doubt?
+        let isNonGuestMAC: Bool
+        var kernelCheck: KernelCheck?
     }
 
     /// When one MAC address was last seen using one IP address, in which pool, on which guest's
@@ -36,8 +35,8 @@ struct AddressUses: Sendable {
 
     private var uses: [ScopedAddress: [MACAddress: Use]] = [:]
     private var count = 0
-    /// What `record` was given since `settle`.
-    private(set) var fresh: [ScopedAddress: Set<MACAddress>] = [:]
+    /// What `record` was given since `finishBatch`.
+    private(set) var newlySeen: [ScopedAddress: Set<MACAddress>] = [:]
 
     mutating func record(_ sighting: BridgeSighting, in pool: ClaimPool, atSeconds now: UInt64) {
         guard pool.subnet.hostNumbers.contains(sighting.address.number) else { return }
@@ -50,12 +49,11 @@ struct AddressUses: Sendable {
         uses[address, default: [:]][sighting.mac] = Use(
             pool: pool, seconds: now, isReply: sighting.isReply && former?.isReply ?? true,
             port: port ?? (former?.seconds == now ? former?.port : nil))
-        fresh[address, default: []].insert(sighting.mac)
+        newlySeen[address, default: []].insert(sighting.mac)
     }
 
-    /// Called after `findings`.
-    mutating func settle() {
-        fresh = [:]
+    mutating func finishBatch() {
+        newlySeen = [:]
         if count > Self.limit {
             uses = [:]
             count = 0
@@ -80,11 +78,12 @@ struct AddressUses: Sendable {
     func findings(
         on node: String, everywhere: Bool, in state: ReplicatedState, atSeconds now: UInt64
     ) -> [Finding] {
-        (everywhere ? Array(uses.keys) : Array(fresh.keys)).flatMap { address in
+        (everywhere ? Array(uses.keys) : Array(newlySeen.keys)).flatMap { address in
             let holder = state.exclusiveHolder(of: address)
             return (uses[address] ?? [:]).keys.compactMap { mac -> Finding? in
-                let isFresh = fresh[address]?.contains(mac) ?? false
-                guard isFresh || holder != nil, !Self.isLeftToOthers(holder, than: node, state),
+                let isFresh = newlySeen[address]?.contains(mac) ?? false
+                guard isFresh || holder != nil,
+                    !Self.isReportedByOtherHost(holder, than: node, state),
                     now > (state.destroyedSeconds(of: mac) ?? 0) + Device.reportDelaySeconds,
                     var found = finding(of: mac, at: address, on: node, holder, state, now)
                 else { return nil }
@@ -102,15 +101,17 @@ struct AddressUses: Sendable {
     }
 
     /// The sightings of guests' MAC addresses that were just heard, and are news to the state.
-    func findingsOfGuests(in state: ReplicatedState, atSeconds now: UInt64) -> [Finding] {
-        fresh.flatMap { address, macs in macs.compactMap { sighting(of: $0, at: address, state) } }
-            .filter { found in
-                guard
-                    let table = SightingClassifier(state).table(
-                        ofGuests: found.device, in: found.pool, atSeconds: now)
-                else { return false }
-                return table.isChange(found.device, in: found.pool, atSeconds: now) ?? true
-            }
+    func guestMACFindings(in state: ReplicatedState, atSeconds now: UInt64) -> [Finding] {
+        newlySeen.flatMap { address, macs in
+            macs.compactMap { sighting(of: $0, at: address, state) }
+        }
+        .filter { found in
+            guard
+                let table = SightingClassifier(state).table(
+                    ofGuests: found.device, in: found.pool, atSeconds: now)
+            else { return false }
+            return table.isChange(found.device, in: found.pool, atSeconds: now) ?? true
+        }
     }
 
     /// What was heard of a MAC address at an address.
@@ -123,7 +124,7 @@ struct AddressUses: Sendable {
         guard let use = uses[address]?[mac] else { return nil }
         var seen = Device(address.address, mac: mac, isReply: use.isReply)
         seen.port = Self.port(of: mac, at: address, heardOn: use.port, node, state)
-        return Finding(pool: use.pool, device: seen, isForeign: !state.isGuestNIC(mac))
+        return Finding(pool: use.pool, device: seen, isNonGuestMAC: !state.isGuestNIC(mac))
     }
 
     /// The port to report. It counts only for the guest's own MAC address, or for a made-up one
@@ -173,7 +174,7 @@ struct AddressUses: Sendable {
     }
 
     /// A host knows best what belongs to itself and to its guests.
-    private static func isLeftToOthers(
+    private static func isReportedByOtherHost(
         _ holder: ExclusiveHolder?, than node: String, _ state: ReplicatedState
     ) -> Bool {
         switch holder {
@@ -196,11 +197,11 @@ struct AddressUses: Sendable {
         var isUsed = holdersUse.map { Self.isRecent($0, now) } ?? false
         switch holder {
         case .host(let name):
-            guard !isAnotherHosts(mac, at: address, than: name, state) else { return nil }
-            found.doubt = .ownAddress
+            guard !belongsToOtherHost(mac, at: address, than: name, state) else { return nil }
+            found.kernelCheck = .ownAddress
             isUsed = true
         case .guest(let id, _, _, let isObserved):
-            found.doubt = .insideGuest(id.vmid)
+            found.kernelCheck = .insideGuest(id.vmid)
             isUsed = isUsed || isObserved
         case .claim(let own): isUsed = isUsed && own != mac
         case nil: break
@@ -213,7 +214,7 @@ struct AddressUses: Sendable {
     }
 
     /// Hosts share the gateways of SDN, and keepalived moves addresses between them.
-    private func isAnotherHosts(
+    private func belongsToOtherHost(
         _ mac: MACAddress, at address: ScopedAddress, than node: String, _ state: ReplicatedState
     ) -> Bool {
         let others = state.links.values.filter { $0.node != node }.flatMap(\.links)

@@ -11,9 +11,9 @@ import Threads
 ///     pipam-observer ──> BridgeNetworks ──> AddressUses ──> what is news ──> StateStore
 package actor DeviceWatch {
     /// The most reports proposed in a burst before rate limiting begins.
-    private static let burst = 30
+    private static let reportBurstLimit = 30
     /// The most kernel queries per loop iteration that check if a sighting is a foreign device.
-    private static let doubtsInTurn = 16
+    private static let kernelChecksPerPass = 16
     /// How often old sightings and cached kernel answers are dropped.
     private static let expiryInterval = Duration.seconds(60)
     /// How often the cluster state is checked for changes while there is no ARP traffic.
@@ -25,14 +25,13 @@ package actor DeviceWatch {
     private let duplicates: DuplicateWatch
     private let sightings: SightingWatch
     private var networks = BridgeNetworks()
-    private var uses = AddressUses()
+    private var addressUses = AddressUses()
     /// Findings that wait to be proposed.
     private var pending: [ClaimPool: [Device.Key: Device]] = [:]
-    /// The cached results of `verdict(on:of:)`, keyed by IP and MAC address.
-    private var verdicts: [Device.Key: MACAddress?] = [:]
-    /// The log index at which the networks were last read.
-    private var index: UInt64?
-    private var budget = ReportBudget(burst: burst, at: .now)
+    /// The cached results of `runKernelCheck(on:of:)`, keyed by IP and MAC address.
+    private var kernelCheckCache: [Device.Key: MACAddress?] = [:]
+    private var networksLogIndex: UInt64?
+    private var budget = ReportBudget(burst: reportBurstLimit, at: .now)
     private var nextExpiry = ContinuousClock.now
     private var isScanning = false
 
@@ -54,53 +53,55 @@ package actor DeviceWatch {
     package func run(onBridges: Bool, onPorts: Bool, asks: Bool) async {
         if !onBridges { view.bridges.listen(on: []) }
         guard onBridges || onPorts else { return }
-        index = nil
-        async let asking: Void = onBridges ? duplicates.run() : ()
-        async let doubting: Void = sightings.run(asks: asks)
+        networksLogIndex = nil
+        async let checkingDuplicates: Void = onBridges ? duplicates.run() : ()
+        async let checkingSightings: Void = sightings.run(asks: asks)
         while !Task.isCancelled {
-            await turn(onBridges: onBridges)
+            await collectSightings(onBridges: onBridges)
             await propose()
-            if onBridges { await duplicates.turn(heard: uses.fresh) }
-            await sightings.turn()
-            uses.settle()
+            if onBridges { await duplicates.updateSchedule(heard: addressUses.newlySeen) }
+            await sightings.updateSchedule()
+            addressUses.finishBatch()
             await view.bridges.signal.wait(untilBeat: Self.idleInterval)
         }
-        _ = await (asking, doubting)
+        _ = await (checkingDuplicates, checkingSightings)
     }
 
     /// Refreshes the known networks, records new ARP sightings, and queues the devices to report.
-    private func turn(onBridges: Bool) async {
-        let changed = await stateStore.read { [index] state -> (UInt64, BridgeNetworks)? in
-            guard state.index != index else { return nil }
+    private func collectSightings(onBridges: Bool) async {
+        let changed = await stateStore.read {
+            [networksLogIndex] state -> (UInt64, BridgeNetworks)? in
+            guard state.index != networksLogIndex else { return nil }
             return (state.index, BridgeNetworks(state.networks.all()))
         }
         if let changed {
-            index = changed.0
+            networksLogIndex = changed.0
             networks = changed.1
             if onBridges { view.bridges.listen(on: networks.bridges) }
         }
         let now = WallClock.nowSeconds()
         if ContinuousClock.now >= nextExpiry {
             nextExpiry = .now + Self.expiryInterval
-            verdicts = [:]
-            uses.expire(atSeconds: now)
+            kernelCheckCache = [:]
+            addressUses.expire(atSeconds: now)
         }
         let heard = view.bridges.drain()
         guard changed != nil || !heard.isEmpty else { return }
         for (bridge, sightings) in heard {
             for sighting in sightings {
                 guard let pool = networks.pool(of: sighting, on: bridge) else { continue }
-                uses.record(sighting, in: pool, atSeconds: now)
+                addressUses.record(sighting, in: pool, atSeconds: now)
             }
         }
-        let node = view.withValues { $0.picture.node }
+        let node = view.withValues { $0.observed.node }
         let everywhere = onBridges && changed != nil
-        let findings = await stateStore.read { [uses] state in
-            let devices = uses.findings(on: node, everywhere: everywhere, in: state, atSeconds: now)
+        let findings = await stateStore.read { [addressUses] state in
+            let devices = addressUses.findings(
+                on: node, everywhere: everywhere, in: state, atSeconds: now)
             return devices.filter { onBridges || $0.device.port != nil }
-                + uses.findingsOfGuests(in: state, atSeconds: now)
+                + addressUses.guestMACFindings(in: state, atSeconds: now)
         }
-        for var found in resolved(findings)
+        for var found in confirmedByKernel(findings)
         where (pending[found.pool]?.count ?? 0) < DeviceReport.deviceLimit {
             // A host that hears only its VMs' ports looks for no duplicates.
             if !onBridges { found.device.conflict = nil }
@@ -110,7 +111,9 @@ package actor DeviceWatch {
 
     /// The findings without those that belong to this host or to one of its guests. A finding
     /// loses its port if the bridge has seen its MAC address elsewhere since.
-    private func resolved(_ findings: [AddressUses.Finding], limit: Int = doubtsInTurn)
+    private func confirmedByKernel(
+        _ findings: [AddressUses.Finding], limit: Int = kernelChecksPerPass
+    )
         -> [AddressUses.Finding]
     {
         var kept: [AddressUses.Finding] = []
@@ -118,17 +121,18 @@ package actor DeviceWatch {
         var roomForPorts = limit
         for var found in findings {
             let device = found.device
-            if let doubt = found.doubt {
-                if verdicts[device.key] == nil, room > 0 {
+            if let kernelCheck = found.kernelCheck {
+                if kernelCheckCache[device.key] == nil, room > 0 {
                     room -= 1
-                    verdicts.updateValue(Self.verdict(on: doubt, of: device), forKey: device.key)
+                    kernelCheckCache.updateValue(
+                        Self.runKernelCheck(on: kernelCheck, of: device), forKey: device.key)
                 }
-                guard let holder = verdicts[device.key] ?? nil else { continue }
-                if doubt == .ownAddress, let conflict = device.conflict {
+                guard let holder = kernelCheckCache[device.key] ?? nil else { continue }
+                if kernelCheck == .ownAddress, let conflict = device.conflict {
                     found.device.conflict = .init(holderMAC: holder, seconds: conflict.seconds)
                 }
             }
-            if let port = device.port, found.isForeign, roomForPorts > 0 {
+            if let port = device.port, found.isNonGuestMAC, roomForPorts > 0 {
                 roomForPorts -= 1
                 if HostKernel.isBehindPort(ofGuest: port.vmid, device.mac) == false {
                     found.device.port = nil
@@ -141,10 +145,12 @@ package actor DeviceWatch {
 
     /// Asks the kernel whether a sighting is a foreign device. Returns `nil` if not; otherwise the
     /// MAC address of the address's holder, which is this host or the device itself.
-    private static func verdict(on doubt: AddressUses.Finding.Doubt, of device: Device)
+    private static func runKernelCheck(
+        on kernelCheck: AddressUses.Finding.KernelCheck, of device: Device
+    )
         -> MACAddress?
     {
-        switch doubt {
+        switch kernelCheck {
         case .ownAddress: HostKernel.ownMAC(at: device.address, against: device.mac)
         case .insideGuest(let vmid):
             HostKernel.isBehindPort(ofGuest: vmid, device.mac) == true ? nil : device.mac
@@ -173,15 +179,15 @@ package actor DeviceWatch {
         -> ProbeResult
     {
         let start = ContinuousClock.now
-        let result = await NeighbourProbe.ask(for: target, in: network)
+        let result = await NeighbourProbe.probe(target, in: network)
         guard let mac = result.mac else { return result }
         let isGone = await stateStore.read { $0.destroyedSeconds(of: mac) } != nil
-        let channel = view.withValues { $0.silence == nil } ? view.bridges : nil
+        let channel = view.withValues { $0.disconnectReason == nil } ? view.bridges : nil
         // By itself, the kernel does not ask again for a neighbour that it still trusts.
         let isTrusted = result == .answered(mac)
         let canAsk = !isTrusted || target.isIPv4 && channel?.isIdle == true
         guard isGone || isFresh && canAsk else { return result }
-        let again = await NeighbourProbe.askAgain(
+        let again = await NeighbourProbe.confirm(
             Device.Key(address: target, mac: mac), in: network, since: start, through: channel)
         return !isGone && again == .remembered(mac) ? result : again
     }
@@ -195,11 +201,11 @@ package actor DeviceWatch {
         guard !isScanning else { return .busy }
         isScanning = true
         defer { isScanning = false }
-        let order = BridgeOrders.Scan(
+        let request = BridgeRequest.Scan(
             number: .random(in: .min ... .max), link: own.link, sender: own.address.address,
             targets: (range.first.number...range.last.number).map { .init(pool.space.address($0)) })
-        let isUp = view.withValues { $0.silence == nil }
-        guard isUp, let scan = await view.bridges.scan(order) else {
+        let isUp = view.withValues { $0.disconnectReason == nil }
+        guard isUp, let scan = await view.bridges.scan(request) else {
             return .failed(reason: "pipam-observer does not answer")
         }
         guard scan.problem.isEmpty else { return .failed(reason: scan.problem) }
@@ -210,18 +216,19 @@ package actor DeviceWatch {
             answered.findings(among: scan.answers, in: state, atSeconds: now)
         }
         let report = DeviceReport(
-            resolved(findings, limit: .max).map(\.device), in: pool, wasAsked: true, scanned: range)
+            confirmedByKernel(findings, limit: .max).map(\.device), in: pool, wasAsked: true,
+            scanned: range)
         await duplicates.recordAnswers(scanned: scan.answers, in: pool)
         do throws(StateStoreError) { _ = try await stateStore.propose(ifNews: report) } catch {
             return .failed(reason: "\(error)")
         }
-        await sightings.finishStep(
+        await sightings.recheckAfterScanBatch(
             of: range, in: pool, answers: scan.answers,
             by: ProbeInterface(link: own.link, own: own.address))
         if range.last.number >= pool.subnet.hostNumbers.upperBound {
             await duplicates.finishScan(of: pool)
         }
-        return .answers(report.devices, sender: order.sender)
+        return .answers(report.devices, sender: request.sender)
     }
 }
 

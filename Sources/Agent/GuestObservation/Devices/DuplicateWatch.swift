@@ -8,22 +8,21 @@ import Threads
 /// Verifies suspected duplicate IP addresses by sending ARP requests to each MAC address involved,
 /// and reports which conflicts are confirmed and which are over.
 ///
-///     StateStore ──> DuplicateSchedule ──> DeviceRound ──> who answered ──> StateStore
+///     StateStore ──> DuplicateSchedule ──> UnicastARPRound ──> who answered ──> StateStore
 actor DuplicateWatch {
     /// The least time between two rounds, which limits the traffic and log entries that spoofed
     /// devices can cause.
-    private static let pause = Duration.seconds(2)
+    private static let minimumRoundInterval = Duration.seconds(2)
     /// How long checks wait for a scan's next batch, which may show a device's other address.
-    private static let stepTimeout = Duration.seconds(6)
+    private static let scanBatchTimeout = Duration.seconds(6)
 
     private let view: HostView
     private let stateStore: StateStore
     private let logger: Logger
     private let signal = Signal()
     private var schedule = DuplicateSchedule()
-    /// The log index at which the possible duplicates were last read.
-    private var index: UInt64?
-    private var isAsking = false
+    private var duplicatesLogIndex: UInt64?
+    private var isChecking = false
     /// The running scan's addresses that got several replies, and until when checks are held back.
     private var scan = (shared: Set<IPAddress>(), end: ContinuousClock.now)
 
@@ -33,7 +32,7 @@ actor DuplicateWatch {
         self.logger = logger
     }
 
-    private var node: String { view.withValues { $0.picture.node } }
+    private var node: String { view.withValues { $0.observed.node } }
 
     /// Runs the ARP checks as they become due, until the task is cancelled.
     func run() async {
@@ -42,24 +41,25 @@ actor DuplicateWatch {
             if due.isEmpty || ContinuousClock.now < scan.end {
                 await signal.wait(until: .now + .seconds(3_600))
             } else {
-                await ask(about: due.map(\.address))
-                await Task.pause(for: Self.pause)
+                await check(due.map(\.address))
+                await Task.pause(for: Self.minimumRoundInterval)
             }
         }
     }
 
     /// Updates the schedule from the cluster state and new sightings; wakes `run` if a check is
     /// due.
-    func turn(heard: [ScopedAddress: Set<MACAddress>]) async {
-        let changed = await stateStore.read { [index, node] state in
-            state.index == index ? nil : (state.index, state.possibleDuplicateIPs(for: node))
+    func updateSchedule(heard: [ScopedAddress: Set<MACAddress>]) async {
+        let changed = await stateStore.read { [duplicatesLogIndex, node] state in
+            state.index == duplicatesLogIndex
+                ? nil : (state.index, state.possibleDuplicateIPs(for: node))
         }
         if let changed {
-            index = changed.0
+            duplicatesLogIndex = changed.0
             schedule.update(changed.1)
         }
         for (address, macs) in heard {
-            for mac in macs { schedule.resetBackoff(mac, heardAt: address) }
+            for mac in macs { schedule.resetBackoff(mac, lastMessageAt: address) }
         }
         if !schedule.due(atSeconds: WallClock.nowSeconds()).isEmpty { signal.send() }
     }
@@ -68,7 +68,7 @@ actor DuplicateWatch {
     func recordAnswers(scanned answers: [BridgeSighting], in pool: ClaimPool) {
         let shared = Dictionary(grouping: answers, by: \.address).filter { $0.value.count > 1 }
         let earlier = scan.shared.filter { pool.subnet.contains($0) }
-        scan = (earlier.union(shared.keys), .now + Self.stepTimeout)
+        scan = (earlier.union(shared.keys), .now + Self.scanBatchTimeout)
     }
 
     /// Ends a scan by checking the addresses that got several replies or have a recorded conflict.
@@ -78,22 +78,23 @@ actor DuplicateWatch {
             pool.subnet.contains($0.address.address)
                 && (scan.shared.contains($0.address.address) || !$0.conflicts.isEmpty)
         }
-        await ask(about: Array(wanted.map(\.address).sorted().prefix(DuplicateSchedule.roundLimit)))
+        await check(Array(wanted.map(\.address).sorted().prefix(DuplicateSchedule.roundLimit)))
         scan = ([], .now)
     }
 
-    private func ask(about addresses: [ScopedAddress]) async {
+    private func check(_ addresses: [ScopedAddress]) async {
         guard !addresses.isEmpty else { return }
-        while isAsking, !Task.isCancelled { await Task.pause(for: .milliseconds(100)) }
-        isAsking = true
-        defer { isAsking = false }
+        while isChecking, !Task.isCancelled { await Task.pause(for: .milliseconds(100)) }
+        isChecking = true
+        defer { isChecking = false }
         let duplicates = await stateStore.read { state in
             addresses.compactMap { PossibleDuplicateIP(at: $0, in: state) }
         }
         for case (let asker?, let group) in Dictionary(
             grouping: duplicates, by: { $0.askers[node] })
         {
-            let answers = await DeviceRound(channel: view.bridges, asker: asker).ask { answers in
+            let answers = await UnicastARPRound(channel: view.bridges, asker: asker).run {
+                answers in
                 group.flatMap { $0.requests(after: answers) }
             }
             if let answers { await report(answers, about: group) }
@@ -102,12 +103,13 @@ actor DuplicateWatch {
                 schedule.recordOutcome(answers ?? [], about: duplicate, atSeconds: now)
             }
         }
-        await turn(heard: [:])
+        await updateSchedule(heard: [:])
     }
 
     private func report(_ answers: Set<Device.Key>, about duplicates: [PossibleDuplicateIP]) async {
         let now = WallClock.nowSeconds()
-        let foreign = answers.subtracting(duplicates.flatMap { inner(of: $0, answers) })
+        let foreign = answers.subtracting(
+            duplicates.flatMap { repliesFromInsideGuest(of: $0, answers) })
         let listings = duplicates.flatMap { $0.outcome(of: foreign, atSeconds: now) }
         do throws(StateStoreError) {
             for (pool, listed) in Dictionary(grouping: listings, by: \.pool) {
@@ -121,7 +123,9 @@ actor DuplicateWatch {
 
     /// The replies from MAC addresses inside the guest that holds the address, which are no
     /// conflict.
-    private func inner(of duplicate: PossibleDuplicateIP, _ answers: Set<Device.Key>) -> [Device
+    private func repliesFromInsideGuest(
+        of duplicate: PossibleDuplicateIP, _ answers: Set<Device.Key>
+    ) -> [Device
         .Key]
     {
         guard case .guest(let id, node, _, _)? = duplicate.claimants.first?.user else { return [] }

@@ -14,19 +14,19 @@ enum NeighbourProbe {
     /// The kernel trusts a neighbour's answer for this time at most.
     private static let reachableAge = Duration.seconds(45)
     /// How long the kernel may take, after a datagram, to probe a stale neighbour entry.
-    private static let kernelDelay = Duration.seconds(6)
+    private static let staleProbeDelay = Duration.seconds(6)
     /// The resolution of a neighbour entry's age in the kernel.
-    private static let tick = Duration.milliseconds(10)
+    private static let ageResolution = Duration.milliseconds(10)
     /// The discard service (RFC 863).
-    private static let port: [UInt8] = [0, 9]
+    private static let discardPort: [UInt8] = [0, 9]
 
     /// Probes `target` by ARP or neighbour discovery. Sends nothing unless the host has an address
     /// in `network`, on a link that the target is on too.
-    static func ask(for target: IPAddress, in network: CIDR) async -> ProbeResult {
-        let own = own(beside: target, in: network)
+    static func probe(_ target: IPAddress, in network: CIDR) async -> ProbeResult {
+        let own = ownAddress(beside: target, in: network)
         guard let own else { return .impossible(reason: "this host has no address in \(network)") }
         // While the kernel waits for an earlier answer, it asks again only once a second.
-        if HostKernel.isAsking(for: target) { await Task.pause(for: .seconds(1)) }
+        if HostKernel.isResolving(for: target) { await Task.pause(for: .seconds(1)) }
         if let code = send(to: target, from: own) {
             return .impossible(
                 reason: "this host cannot send on \(own.link): \(String(cString: strerror(code)))")
@@ -39,23 +39,25 @@ enum NeighbourProbe {
         return .silent
     }
 
-    /// Confirms a result of `ask`, accepting only a reply since `start`. The observer sends the ARP
-    /// request if it is idle; otherwise this waits for the kernel's own probe.
-    static func askAgain(
+    /// Confirms a result of `probe`, accepting only a reply since `start`. The observer sends the
+    /// ARP request if it is idle; otherwise this waits for the kernel's own probe.
+    static func confirm(
         _ known: Device.Key, in network: CIDR, since start: ContinuousClock.Instant,
         through channel: BridgeChannel?
     ) async -> ProbeResult {
-        while ContinuousClock.now < start + kernelDelay, !Task.isCancelled {
+        while ContinuousClock.now < start + staleProbeDelay, !Task.isCancelled {
             if let found = HostKernel.neighbour(at: known.address),
-                found.age <= start.duration(to: .now) + tick
+                found.age <= start.duration(to: .now) + ageResolution
             {
                 return .answered(found.mac)
             }
             if let channel, channel.isIdle, known.address.isIPv4,
-                let own = own(beside: known.address, in: network)
+                let own = ownAddress(beside: known.address, in: network)
             {
                 let asker = ProbeInterface(link: own.link, own: own.address)
-                let answers = await DeviceRound(channel: channel, asker: asker).ask { _ in [known] }
+                let answers = await UnicastARPRound(channel: channel, asker: asker).run { _ in
+                    [known]
+                }
                 if let answers { return answers.first.map { .answered($0.mac) } ?? .silent }
             }
             await Task.pause(for: .milliseconds(250))
@@ -64,7 +66,9 @@ enum NeighbourProbe {
     }
 
     /// This host's address in `network` that is on the same subnet as `target`.
-    private static func own(beside target: IPAddress, in network: CIDR) -> HostKernel.OwnAddress? {
+    private static func ownAddress(beside target: IPAddress, in network: CIDR) -> HostKernel
+        .OwnAddress?
+    {
         HostKernel.ownAddresses(in: network).first { $0.address.network.contains(target) }
     }
 
@@ -82,7 +86,9 @@ enum NeighbourProbe {
             descriptor, SOL_SOCKET, SO_BINDTODEVICE, own.link, socklen_t(own.link.utf8.count))
         let isSent =
             withSocketAddress(own.address.address, port: [0, 0]) { bind(descriptor, $0, $1) == 0 }
-            && withSocketAddress(target, port: port) { sendto(descriptor, "", 0, 0, $0, $1) == 0 }
+            && withSocketAddress(target, port: discardPort) {
+                sendto(descriptor, "", 0, 0, $0, $1) == 0
+            }
         return isSent ? nil : errno
     }
 

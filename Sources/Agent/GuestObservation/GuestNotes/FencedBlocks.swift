@@ -25,7 +25,7 @@ enum FencedBlocks {
         }
 
         /// Whether the block is for pipam; its language may also be in Pandoc's form, "{.pipam}".
-        var isOurs: Bool {
+        var isPipamBlock: Bool {
             language.filter { !"{.}".contains($0) }.asciiLowercased == "pipam"
         }
     }

@@ -17,7 +17,7 @@ package enum GuestNotes {
     package static let maximumTagOctets = 128
 
     /// The settings parsed from a guest's notes, or the mistake in them.
-    package struct Reading: Equatable, Sendable {
+    package struct ParseResult: Equatable, Sendable {
         /// The settings; none if there is no block, or it has a mistake.
         package var settings = GuestSettings()
         /// The mistake in the block, with its line in the notes; `nil` if there is none.
@@ -27,30 +27,31 @@ package enum GuestNotes {
     /// Reads notes as Proxmox's API returns them. A block with a mistake is ignored as a whole,
     /// since half of the settings may be worse than none. But if the guest asks to be ignored, it
     /// is, whatever else is wrong.
-    package static func read(_ notes: String) -> Reading {
+    package static func read(_ notes: String) -> ParseResult {
         // Files from Windows may begin with a byte order mark.
         let marked = notes.utf8.starts(with: [0xEF, 0xBB, 0xBF])
         let text = SavedText.plain(Array(notes.utf8.dropFirst(marked ? 3 : 0)))
-        let blocks = FencedBlocks.find(in: text).filter(\.isOurs)
+        let blocks = FencedBlocks.find(in: text).filter(\.isPipamBlock)
         guard let block = blocks.first else {
-            guard notes.utf8.count <= maximumOctets else { return Reading(problem: tooLong) }
+            guard notes.utf8.count <= maximumOctets else { return ParseResult(problem: tooLong) }
             return MisplacedSettings.read(notes)
         }
-        var reading: Reading
+        var reading: ParseResult
         if notes.utf8.count > maximumOctets {
-            reading = Reading(problem: tooLong)
+            reading = ParseResult(problem: tooLong)
         } else if blocks.count > 1 {
-            reading = Reading(
+            reading = ParseResult(
                 problem: "line \(blocks[1].firstLine - 1): a second pipam block; merge the two")
         } else {
             reading = read(block)
         }
-        if reading.problem != nil || IgnoreFallback.isBesideFence(of: block),
-            blocks.contains(where: IgnoreFallback.isIn)
+        if reading.problem != nil || IgnoreFallback.fenceAsksToIgnore(of: block),
+            blocks.contains(where: IgnoreFallback.asksToIgnore)
         {
             reading.settings.isIgnored = true
         }
-        if notes.utf8.count <= maximumOctets, MisplacedSettings.hasSetting(in: text, beside: blocks)
+        if notes.utf8.count <= maximumOctets,
+            MisplacedSettings.hasIgnoreSetting(in: text, beside: blocks)
         {
             reading.settings.isIgnored = true
         }
@@ -59,13 +60,13 @@ package enum GuestNotes {
 
     private static let tooLong = "the notes are longer than \(maximumOctets) bytes"
 
-    private static func read(_ block: FencedBlocks.Block) -> Reading {
+    private static func read(_ block: FencedBlocks.Block) -> ParseResult {
         do {
             let document = try document(block.content)
-            return Reading(settings: try GuestSettingsDecoder.settings(of: document))
+            return ParseResult(settings: try GuestSettingsDecoder.settings(of: document))
         } catch {
             let line = block.firstLine + error.line - 1
-            return Reading(problem: "line \(line): \(error.reason)")
+            return ParseResult(problem: "line \(line): \(error.reason)")
         }
     }
 

@@ -10,12 +10,12 @@ package final class GuestNotesReader: Sendable {
 
     /// Two generations: notes that are used move into the younger one, and when that is full the
     /// older one is dropped.
-    private struct Memory {
-        var younger: [String: GuestNotes.Reading] = [:]
-        var older: [String: GuestNotes.Reading] = [:]
+    private struct Cache {
+        var younger: [String: GuestNotes.ParseResult] = [:]
+        var older: [String: GuestNotes.ParseResult] = [:]
         var youngerOctets = 0
 
-        mutating func store(_ reading: GuestNotes.Reading, for notes: String) {
+        mutating func store(_ reading: GuestNotes.ParseResult, for notes: String) {
             let octets = notes.utf8.count
             if youngerOctets + octets > GuestNotesReader.maximumOctets / 2 {
                 older = younger
@@ -27,20 +27,20 @@ package final class GuestNotesReader: Sendable {
         }
     }
 
-    private let memory = Mutex(Memory())
+    private let cache = Mutex(Cache())
 
     package init() {}
 
     /// Parses the settings in a guest's notes, or returns the cached result.
-    package func read(_ notes: String) -> GuestNotes.Reading {
+    package func read(_ notes: String) -> GuestNotes.ParseResult {
         // Most notes have no fence, and these take less time to check than to keep.
         guard notes.utf8.count <= GuestNotes.maximumOctets, Self.mayHaveBlock(notes) else {
             return GuestNotes.read(notes)
         }
-        return memory.withLock { memory in
-            if let known = memory.younger[notes] { return known }
-            let reading = memory.older[notes] ?? GuestNotes.read(notes)
-            memory.store(reading, for: notes)
+        return cache.withLock { cache in
+            if let known = cache.younger[notes] { return known }
+            let reading = cache.older[notes] ?? GuestNotes.read(notes)
+            cache.store(reading, for: notes)
             return reading
         }
     }

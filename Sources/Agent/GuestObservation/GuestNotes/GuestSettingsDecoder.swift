@@ -7,7 +7,7 @@ enum GuestSettingsKey {
     static let all = ["ignore", "name", "mapping", "aliases", "service", "primary_mac", "tags"]
 
     /// The key that is meant: letter case, hyphens and the singular of a list do not matter.
-    static func meant(by text: String) -> String {
+    static func normalized(_ text: String) -> String {
         let key = text.asciiLowercased.replacing("-", with: "_")
         return ["alias": "aliases", "tag": "tags", "ignored": "ignore"][key] ?? key
     }
@@ -23,7 +23,7 @@ enum GuestSettingsDecoder {
         var settings = GuestSettings()
         var seen: Set<String> = []
         for entry in entries {
-            let key = GuestSettingsKey.meant(by: entry.key)
+            let key = GuestSettingsKey.normalized(entry.key)
             guard seen.insert(key).inserted else {
                 throw DocumentError(
                     line: entry.line, reason: "\(key): given twice; remove one")
@@ -40,7 +40,7 @@ enum GuestSettingsDecoder {
         case "ignore":
             settings.isIgnored = try boolean(entry)
         case "name":
-            settings.name = try name(entry, single(entry))
+            settings.name = try name(entry, unwrappingSingleElement(entry))
         case "mapping":
             settings.mapping = try mapping(entry)
         case "aliases":
@@ -49,7 +49,7 @@ enum GuestSettingsDecoder {
             for element in elements { aliases.insert(try name(entry, element)) }
             settings.aliases = aliases.sorted()
         case "service":
-            settings.service = try name(entry, single(entry))
+            settings.service = try name(entry, unwrappingSingleElement(entry))
         case "primary_mac":
             settings.primaryMAC = try mac(entry)
         case "tags":
@@ -58,7 +58,7 @@ enum GuestSettingsDecoder {
             for element in elements { tags.insert(try tag(entry, element)) }
             settings.tags = tags.sorted()
         default:
-            throw unknown(entry)
+            throw unknownKey(entry)
         }
     }
 
@@ -72,12 +72,12 @@ enum GuestSettingsDecoder {
             case .string(let text): Bool(written: text.withoutBlanksAround)
             default: nil
             }
-        guard let flag else { throw wanted("true or false", entry, entry.node) }
+        guard let flag else { throw typeMismatch("true or false", entry, entry.node) }
         return flag
     }
 
     /// The value; a list with one element counts as that element.
-    private static func single(_ entry: DocumentEntry) -> DocumentNode {
+    private static func unwrappingSingleElement(_ entry: DocumentEntry) -> DocumentNode {
         guard case .list(let elements) = entry.node.value, elements.count == 1 else {
             return entry.node
         }
@@ -96,7 +96,7 @@ enum GuestSettingsDecoder {
             elements = text.split { $0 == "," || $0 == ";" || $0.isWhitespace }
                 .map { DocumentNode(.string(String($0)), line: entry.node.line) }
         default:
-            throw wanted("a list of strings", entry, entry.node)
+            throw typeMismatch("a list of strings", entry, entry.node)
         }
         guard elements.count <= limit else {
             throw DocumentError(
@@ -114,7 +114,7 @@ enum GuestSettingsDecoder {
         guard let text = node.text.map(HostNameText.ascii), let name = DomainName(text),
             name != .root
         else {
-            throw wanted("a name such as web1 or web1.example.com", entry, node)
+            throw typeMismatch("a name such as web1 or web1.example.com", entry, node)
         }
         return text.asciiLowercased
     }
@@ -125,14 +125,14 @@ enum GuestSettingsDecoder {
         guard let text = node.text, (1...GuestNotes.maximumTagOctets).contains(text.utf8.count),
             text.utf8.allSatisfy({ (0x21...0x7E).contains($0) && !",;".utf8.contains($0) })
         else {
-            throw wanted("a tag without spaces, commas and semicolons", entry, node)
+            throw typeMismatch("a tag without spaces, commas and semicolons", entry, node)
         }
         return text.asciiLowercased
     }
 
     private static func mac(_ entry: DocumentEntry) throws(DocumentError) -> MACAddress {
         guard let text = entry.node.text, let mac = MACAddress(text) else {
-            throw wanted("a MAC address such as bc:24:11:aa:bb:01", entry, entry.node)
+            throw typeMismatch("a MAC address such as bc:24:11:aa:bb:01", entry, entry.node)
         }
         return mac
     }
@@ -142,7 +142,7 @@ enum GuestSettingsDecoder {
         _ entry: DocumentEntry
     ) throws(DocumentError) -> [GuestSettings.MappingOverride] {
         guard case .table(let pairs) = entry.node.value else {
-            throw wanted("a table \"10.0.0.0/8\" = \"example.com\"", entry, entry.node)
+            throw typeMismatch("a table \"10.0.0.0/8\" = \"example.com\"", entry, entry.node)
         }
         guard pairs.count <= GuestNotes.maximumMappings else {
             throw DocumentError(
@@ -161,7 +161,7 @@ enum GuestSettingsDecoder {
             guard let text = pair.node.text.map(HostNameText.ascii), HostLabel.isHostName(text),
                 let domain = DomainName(text)
             else {
-                throw wanted("a domain such as example.com", pair, pair.node)
+                throw typeMismatch("a domain such as example.com", pair, pair.node)
             }
             guard domains.updateValue(domain, forKey: network) == nil else {
                 throw DocumentError(
@@ -171,7 +171,7 @@ enum GuestSettingsDecoder {
         return domains.sorted { $0.key < $1.key }.map { .init(network: $0.key, domain: $0.value) }
     }
 
-    private static func wanted(
+    private static func typeMismatch(
         _ wanted: String, _ entry: DocumentEntry, _ node: DocumentNode
     ) -> DocumentError {
         DocumentError(
@@ -179,7 +179,7 @@ enum GuestSettingsDecoder {
             reason: "\(entry.key.prefix(80)): found \(node.summary), wanted \(wanted)")
     }
 
-    private static func unknown(_ entry: DocumentEntry) -> DocumentError {
+    private static func unknownKey(_ entry: DocumentEntry) -> DocumentError {
         let keys = GuestSettingsKey.all
         let nearest = EditDistance.nearest(to: entry.key, among: keys)
         let remedy =

@@ -6,24 +6,25 @@ import Inventory
 /// Other settings give a message that they do not count.
 enum MisplacedSettings {
     /// The characters of Markdown indentation, quotes and list markers that may precede a fence.
-    private static let marksInFront: Set<Character> = Set(" \t>-*+.)0123456789")
+    private static let linePrefixCharacters: Set<Character> = Set(" \t>-*+.)0123456789")
 
-    static func read(_ notes: String) -> GuestNotes.Reading {
+    static func read(_ notes: String) -> GuestNotes.ParseResult {
         guard notes.utf8.contains(where: { $0 | 0x20 == UInt8(ascii: "p") }),
             notes.asciiLowercased.contains("pipam")
-        else { return GuestNotes.Reading() }
+        else { return GuestNotes.ParseResult() }
         let lines = lines(of: notes)
         let text = Array(lines.joined(separator: "\n").utf8)
-        guard let block = FencedBlocks.find(in: text).first(where: \.isOurs) else {
-            var reading = GuestNotes.Reading()
-            reading.settings.isIgnored = lines.contains(where: isSetting) || isBelowHeading(lines)
+        guard let block = FencedBlocks.find(in: text).first(where: \.isPipamBlock) else {
+            var reading = GuestNotes.ParseResult()
+            reading.settings.isIgnored =
+                lines.contains(where: isIgnoreSetting) || hasIgnoreBelowHeading(lines)
             return reading
         }
-        var reading = GuestNotes.Reading(
+        var reading = GuestNotes.ParseResult(
             problem:
                 "line \(fenceLine(in: notes)): it stands in a list, a quote or one line; begin "
                 + "its lines at the left margin")
-        reading.settings.isIgnored = IgnoreFallback.isIn(block)
+        reading.settings.isIgnored = IgnoreFallback.asksToIgnore(block)
         return reading
     }
 
@@ -38,7 +39,7 @@ enum MisplacedSettings {
     /// Whether "pipam: ignore" or similar words stand in notes beside blocks of ours.
     ///
     /// - Parameter text: the notes as the blocks were found in them.
-    static func hasSetting(in text: [UInt8], beside blocks: [FencedBlocks.Block]) -> Bool {
+    static func hasIgnoreSetting(in text: [UInt8], beside blocks: [FencedBlocks.Block]) -> Bool {
         var lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         for block in blocks {
             for index in block.lineIndices.clamped(to: lines.indices) { lines[index] = [] }
@@ -49,7 +50,7 @@ enum MisplacedSettings {
                 && String(decoding: line, as: UTF8.self).asciiLowercased.contains("pipam")
         }
         return lines.filter(mayBeSetting).contains { line in
-            Self.lines(of: String(decoding: line, as: UTF8.self)).contains(where: isSetting)
+            Self.lines(of: String(decoding: line, as: UTF8.self)).contains(where: isIgnoreSetting)
         }
     }
 
@@ -64,7 +65,7 @@ enum MisplacedSettings {
         return text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
             let fence = line.drop { $0 != "`" && $0 != "~" }
             let isFence =
-                line[..<fence.startIndex].allSatisfy(marksInFront.contains)
+                line[..<fence.startIndex].allSatisfy(linePrefixCharacters.contains)
                 || ["```pipam", "~~~pipam"].contains(fence.asciiLowercased.withoutBlanksAround)
             return isFence && !fence.isEmpty ? fence : line.drop { " \t>".contains($0) }
         }
@@ -80,10 +81,10 @@ enum MisplacedSettings {
 
     /// Whether `ignore` is right below a line that only says "pipam". Examples in blocks of other
     /// languages do not count.
-    private static func isBelowHeading(_ lines: [Substring]) -> Bool {
+    private static func hasIgnoreBelowHeading(_ lines: [Substring]) -> Bool {
         var lines = lines
         for block in FencedBlocks.find(in: Array(lines.joined(separator: "\n").utf8)) {
-            if isHeading(block.info[...]), IgnoreFallback.isIn(block) { return true }
+            if isHeading(block.info[...]), IgnoreFallback.asksToIgnore(block) { return true }
             guard !settingsLanguages.contains(block.language.asciiLowercased) else { continue }
             for index in block.lineIndices.clamped(to: lines.indices) { lines[index] = "" }
         }
@@ -91,7 +92,7 @@ enum MisplacedSettings {
             guard isHeading(lines[index]) else { return false }
             let below = lines[(index + 1)...].prefix { !$0.allSatisfy(\.isWhitespace) }
             let text = below.joined(separator: "\n")
-            return IgnoreFallback.isIn(
+            return IgnoreFallback.asksToIgnore(
                 FencedBlocks.Block(info: "pipam", firstLine: 1, content: Array(text.utf8)))
         }
     }
@@ -103,37 +104,37 @@ enum MisplacedSettings {
 
     /// Whether a line begins with "pipam: ignore" or similar words, after marks, or has exactly
     /// these words elsewhere.
-    private static func isSetting(_ line: Substring) -> Bool {
+    private static func isIgnoreSetting(_ line: Substring) -> Bool {
         let words = words(of: line).filter { $0 != "please" }
-        guard words.count > 1, words[0] == "pipam" else { return isSettingInside(line) }
+        guard words.count > 1, words[0] == "pipam" else { return hasInlineIgnoreSetting(line) }
         let isDenied = words.count > 2 && (Bool(written: words[2]) == false || words[2] == "0")
         // With a colon it is a setting; without one it may be part of a sentence.
         let rest = line.drop { !$0.isLetter }.dropFirst("pipam".count).drop { $0 == " " }
-        let isOrder = rest.first.map { ":=\u{FF1A}".contains($0) } ?? false
+        let hasColon = rest.first.map { ":=\u{FF1A}".contains($0) } ?? false
         if words[1] == "ignore" {
-            let isWhole =
+            let isComplete =
                 words.count == 2
                 || words.count == 3 && (Bool(written: words[2]) == true || words[2] == "1")
-            return !isDenied && (isOrder || isWhole)
+            return !isDenied && (hasColon || isComplete)
         }
-        let isRefusal = Bool(written: words[1]) == false || refusals.contains(words[1])
-        return isOrder && !isDenied
-            && (isRefusal || IgnoreFallback.otherWords.contains(words[1])
+        let isRefusal = Bool(written: words[1]) == false || negativeValues.contains(words[1])
+        return hasColon && !isDenied
+            && (isRefusal || IgnoreFallback.ignoreSynonyms.contains(words[1])
                 || isProhibition(words[1...]))
     }
 
     /// Further values that mean `ignore` after "pipam:".
-    private static let refusals: Set<String> = ["none", "0", "unpublished"]
+    private static let negativeValues: Set<String> = ["none", "0", "unpublished"]
 
     /// Whether the words are "do not publish", "not in DNS" or similar.
     private static func isProhibition(_ words: ArraySlice<String>) -> Bool {
         let words = words.filter { !["do", "t", "in", "be"].contains($0) }
         return words.count > 1 && ["not", "don", "dont"].contains(words[0])
-            && IgnoreFallback.oppositeWords.contains(words[1])
+            && IgnoreFallback.ignoreAntonyms.contains(words[1])
     }
 
     /// Whether "pipam: ignore" follows other text: "web server (pipam: ignore)".
-    private static func isSettingInside(_ line: Substring) -> Bool {
+    private static func hasInlineIgnoreSetting(_ line: Substring) -> Bool {
         let text = line.asciiLowercased
         return text.ranges(of: "pipam").contains { range in
             // Only the words right behind it count, so that long lines take no longer.

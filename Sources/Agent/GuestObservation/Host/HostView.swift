@@ -11,69 +11,66 @@ package final class HostView: Sendable {
     /// The observer's data that is valid at one moment.
     struct Values {
         /// The last complete snapshot from the observer, with later updates applied.
-        var picture = HostPicture()
+        var observed = ObservedHost()
         /// A snapshot that is still being received.
-        private var incoming: HostPicture?
+        private var incoming: ObservedHost?
         /// Guests with new reports, by number.
         var changed: Set<UInt32> = []
-        /// The observer reported again on which hosts the guests are.
-        var changesPlaces = false
+        var haveLocationsChanged = false
         /// VMs that were started, or whose interfaces changed, so that their guest agents have to
         /// be asked.
-        var plugged: Set<UInt32> = []
+        var vmsToPoll: Set<UInt32> = []
         /// A guest has left Proxmox's files, and the API has not been asked whether it is gone.
-        var missesGuests = false
+        var hasMissingGuests = false
         /// Guests whose tags were put back by a rollback.
         var rolledBack: Set<UInt32> = []
         /// The router advertisements that `HostWatch` has not read yet.
         private var advertisements: HostPrefixes.Advertisements = [:]
-        /// Advertisements may have been missed since they were last read.
-        private var wasInterrupted = false
+        private var mayHaveMissedAdvertisements = false
         /// When a VM with a guest agent was last heard with a new address.
-        private(set) var renumberedAt: ContinuousClock.Instant?
+        private(set) var newAddressSeenAt: ContinuousClock.Instant?
         /// Containers whose addresses the host knows.
-        private(set) var seenContainers: Set<UInt32> = []
+        private(set) var containersWithAddresses: Set<UInt32> = []
         /// When the host last reported a change that the API may know more about: of a VM, or of
         /// where guests are.
         private var changedAt: ContinuousClock.Instant?
-        /// When the host last reported anything.
-        private var heardAt: ContinuousClock.Instant?
+        private var lastMessageAt: ContinuousClock.Instant?
         /// Why there is no stream; `nil` while there is one, and before the first attempt.
-        private(set) var silence: String?
+        private(set) var disconnectReason: String?
 
         /// How long the host's reports count after the last one.
         static let timeout = ObserverConnection.timeout
         /// The most unread advertisements of a link.
         private static let advertisementLimit = 128
         /// The longest silence during which the observer counts as listening: two heartbeats.
-        private static let longestPause = Duration.seconds(10)
+        private static let maximumHeartbeatGap = Duration.seconds(10)
         /// How long after a change the host counts as quiet again. Proxmox's list of guests is up
         /// to ten seconds old, and the hosts' copies of it differ.
         private static let quietAfter = Duration.seconds(30)
 
         /// Whether the observer's data is complete and fresh enough to take precedence over the
         /// API.
-        func isAuthority(at now: ContinuousClock.Instant) -> Bool {
-            guard picture.isWhole, let heardAt else { return false }
-            return now - heardAt < Self.timeout
+        func isAuthoritative(at now: ContinuousClock.Instant) -> Bool {
+            guard observed.isComplete, let lastMessageAt else { return false }
+            return now - lastMessageAt < Self.timeout
         }
 
         /// When the host's reports stop counting if no more come; `nil` if they do not count now.
-        var authorityEnds: ContinuousClock.Instant? {
-            picture.isWhole ? heardAt.map { $0 + Self.timeout } : nil
+        var authoritativeUntil: ContinuousClock.Instant? {
+            observed.isComplete ? lastMessageAt.map { $0 + Self.timeout } : nil
         }
 
         /// Whether the host reports all guests in the scope, and nothing happened to them lately.
         func isQuiet(in scope: CollectionScope, at now: ContinuousClock.Instant) -> Bool {
             isQuiet(at: now)
-                && Set(picture.places.nodes.values).allSatisfy {
-                    $0 == picture.node || !scope.contains($0)
+                && Set(observed.locations.nodes.values).allSatisfy {
+                    $0 == observed.node || !scope.contains($0)
                 }
         }
 
         /// Whether the host reports its own guests, and nothing happened to them lately.
         func isQuiet(at now: ContinuousClock.Instant) -> Bool {
-            isAuthority(at: now) && changedAt.map { now - $0 >= Self.quietAfter } ?? false
+            isAuthoritative(at: now) && changedAt.map { now - $0 >= Self.quietAfter } ?? false
         }
 
         /// Removes and returns the router advertisements, with the links on which the observer has
@@ -83,33 +80,35 @@ package final class HostView: Sendable {
         {
             defer {
                 advertisements = [:]
-                wasInterrupted = false
+                mayHaveMissedAdvertisements = false
             }
             return (
-                advertisements, wasInterrupted || !isListening(at: now) ? [] : picture.routerLinks
+                advertisements,
+                mayHaveMissedAdvertisements || !isListening(at: now) ? [] : observed.routerLinks
             )
         }
 
         private func isListening(at now: ContinuousClock.Instant) -> Bool {
-            silence == nil && heardAt.map { now - $0 <= Self.longestPause } ?? false
+            disconnectReason == nil
+                && lastMessageAt.map { now - $0 <= Self.maximumHeartbeatGap } ?? false
         }
 
         mutating func apply(_ event: ObserverConnection.Event, at now: ContinuousClock.Instant) {
-            if !isListening(at: now) { wasInterrupted = true }
+            if !isListening(at: now) { mayHaveMissedAdvertisements = true }
             switch event {
             case .ended(let reason):
                 incoming = nil
-                silence = reason
+                disconnectReason = reason
             case .frames(let frames):
-                heardAt = now
-                silence = nil
+                lastMessageAt = now
+                disconnectReason = nil
                 for frame in frames {
                     if frame.concernsAPI { changedAt = now }
                     if case .guest(let guest) = frame, incoming == nil,
-                        guest.isRenumbered(since: picture.guests[guest.vmid])
+                        guest.hasNewAddress(since: observed.guests[guest.vmid])
                     {
-                        plugged.insert(guest.vmid)
-                        renumberedAt = now
+                        vmsToPoll.insert(guest.vmid)
+                        newAddressSeenAt = now
                     }
                     apply(frame)
                 }
@@ -117,48 +116,48 @@ package final class HostView: Sendable {
         }
 
         private mutating func apply(_ frame: HostFrame) {
-            if case .begin = frame { incoming = HostPicture() }
-            if case .guest(let guest) = frame, guest.isRolledBack(since: picture.guests[guest.vmid])
+            if case .begin = frame { incoming = ObservedHost() }
+            if case .guest(let guest) = frame,
+                guest.isRolledBack(since: observed.guests[guest.vmid])
             {
                 rolledBack.insert(guest.vmid)
             }
-            if case .advertised(let heard) = frame {
+            if case .routerAdvertisements(let heard) = frame {
                 advertisements.merge(heard) { ($0 + $1).suffix(Self.advertisementLimit) }
             }
             guard var new = incoming else {
-                if case .places = frame { changesPlaces = true }
+                if case .locations = frame { haveLocationsChanged = true }
                 if case .guest(let guest) = frame,
-                    guest.isPlugged(since: picture.guests[guest.vmid])
+                    guest.hasStartedOrChangedNICs(since: observed.guests[guest.vmid])
                 {
-                    plugged.insert(guest.vmid)
+                    vmsToPoll.insert(guest.vmid)
                 }
-                if let vmid = picture.apply(frame) {
+                if let vmid = observed.apply(frame) {
                     changed.insert(vmid)
-                    updateSeenContainers(of: vmid)
+                    updateContainersWithAddresses(of: vmid)
                 }
                 return
             }
-            // Avoids a second reference, with which each frame would copy the whole picture.
+            // Avoids a second reference, with which each frame would copy all of it.
             incoming = nil
             _ = new.apply(frame)
-            guard new.isWhole else {
+            guard new.isComplete else {
                 incoming = new
                 return
             }
-            changed.formUnion(picture.guests.keys)
+            changed.formUnion(observed.guests.keys)
             changed.formUnion(new.guests.keys)
-            changesPlaces = true
-            picture = new
-            seenContainers = []
-            for vmid in new.guests.keys { updateSeenContainers(of: vmid) }
+            haveLocationsChanged = true
+            observed = new
+            containersWithAddresses = []
+            for vmid in new.guests.keys { updateContainersWithAddresses(of: vmid) }
         }
 
-        /// Adds the guest to `seenContainers` or removes it, according to its latest report.
-        private mutating func updateSeenContainers(of vmid: UInt32) {
-            if picture.guests[vmid]?.isSeenInside ?? false {
-                seenContainers.insert(vmid)
+        private mutating func updateContainersWithAddresses(of vmid: UInt32) {
+            if observed.guests[vmid]?.hasKnownAddresses ?? false {
+                containersWithAddresses.insert(vmid)
             } else {
-                seenContainers.remove(vmid)
+                containersWithAddresses.remove(vmid)
             }
         }
     }
@@ -168,7 +167,7 @@ package final class HostView: Sendable {
     let signal = Signal()
     let bridges = BridgeChannel()
     /// Called when a guest agent has to be asked at once, and when a quiet time ends.
-    let whenPollIsDue = Mutex<(@Sendable () -> Void)?>(nil)
+    let onPollDue = Mutex<(@Sendable () -> Void)?>(nil)
 
     package init() {}
 
@@ -181,30 +180,30 @@ package final class HostView: Sendable {
         let isPollDue = values.withLock { values in
             let wasQuiet = values.isQuiet(at: now)
             values.apply(event, at: now)
-            return values.renumberedAt == now || wasQuiet && !values.isQuiet(at: now)
+            return values.newAddressSeenAt == now || wasQuiet && !values.isQuiet(at: now)
         }
         signal.send()
-        if isPollDue { whenPollIsDue.withLock { $0 }?() }
+        if isPollDue { onPollDue.withLock { $0 }?() }
     }
 
     /// Containers that need not be read through the API, since the host knows their addresses.
-    func seenContainers(at now: ContinuousClock.Instant) -> Set<UInt32> {
-        values.withLock { $0.isAuthority(at: now) ? $0.seenContainers : [] }
+    func containersWithAddresses(at now: ContinuousClock.Instant) -> Set<UInt32> {
+        values.withLock { $0.isAuthoritative(at: now) ? $0.containersWithAddresses : [] }
     }
 
     /// The VMs whose guest agents have to be asked, since the last call.
-    func drainPlugged() -> Set<UInt32> {
+    func drainVMsToPoll() -> Set<UInt32> {
         values.withLock { values in
-            defer { values.plugged = [] }
-            return values.plugged
+            defer { values.vmsToPoll = [] }
+            return values.vmsToPoll
         }
     }
 
     /// Whether a guest has left Proxmox's files since the last call.
-    func drainMissing() -> Bool {
+    func drainHasMissingGuests() -> Bool {
         values.withLock { values in
-            defer { values.missesGuests = false }
-            return values.missesGuests
+            defer { values.hasMissingGuests = false }
+            return values.hasMissingGuests
         }
     }
 
@@ -219,19 +218,21 @@ package final class HostView: Sendable {
     /// What the host's files say of SDN; nothing while they may be out of date.
     func sdn(at now: ContinuousClock.Instant) -> SDNReport {
         values.withLock { values in
-            let picture = values.picture
-            let isCurrent = picture.places.isCertain && picture.problem == nil
-            return values.isAuthority(at: now) && isCurrent ? picture.sdn : SDNReport()
+            let observed = values.observed
+            let isCurrent = observed.locations.hasQuorum && observed.problem == nil
+            return values.isAuthoritative(at: now) && isCurrent ? observed.sdn : SDNReport()
         }
     }
 
     /// What the observer sees; `nil` while that may be out of date.
-    package var picture: HostPicture? {
-        values.withLock { $0.isAuthority(at: .now) && $0.silence == nil ? $0.picture : nil }
+    package var observed: ObservedHost? {
+        values.withLock {
+            $0.isAuthoritative(at: .now) && $0.disconnectReason == nil ? $0.observed : nil
+        }
     }
 
     /// The SDN zone of a vnet; `nil` for a plain bridge.
-    package func zone(of vnet: String) -> String? { values.withLock { $0.picture.zones[vnet] } }
+    package func zone(of vnet: String) -> String? { values.withLock { $0.observed.zones[vnet] } }
 
     /// Reads or changes what is known.
     func withValues<Result: Sendable>(_ body: (inout Values) -> Result) -> Result {
@@ -246,16 +247,18 @@ package final class HostView: Sendable {
 
     /// The observer's problem, for people; `nil` when it works. Only a Proxmox host needs an
     /// observer.
-    var problem: String? { values.withLock { $0.silence ?? $0.picture.problem } }
+    var problem: String? { values.withLock { $0.disconnectReason ?? $0.observed.problem } }
 }
 
 extension HostGuest {
     /// A container whose namespace the host could read, or that is stopped.
-    fileprivate var isSeenInside: Bool { kind == .lxc && (inside != nil || !isRunning) }
+    fileprivate var hasKnownAddresses: Bool {
+        kind == .lxc && (containerInterfaces != nil || !isRunning)
+    }
 
     /// A VM that was started, or has other interfaces than before: on the host, or in its
     /// configuration, which follows seconds later.
-    fileprivate func isPlugged(since former: HostGuest?) -> Bool {
+    fileprivate func hasStartedOrChangedNICs(since former: HostGuest?) -> Bool {
         guard kind == .qemu, isRunning else { return false }
         return former?.isRunning == false || attachments.keys != (former?.attachments ?? [:]).keys
             || networkSettings != (former?.networkSettings ?? [:])
@@ -273,7 +276,7 @@ extension HostGuest {
 
     /// Whether a VM with a guest agent shows a new address in its traffic, which its agent may
     /// know.
-    fileprivate func isRenumbered(since former: HostGuest?) -> Bool {
+    fileprivate func hasNewAddress(since former: HostGuest?) -> Bool {
         guard heard != former?.heard, GuestConfiguration(settings, kind: kind).isAgentEnabled else {
             return false
         }
@@ -298,9 +301,11 @@ extension HostFrame {
     fileprivate var concernsAPI: Bool {
         switch self {
         case .guest(let guest): guest.kind == .qemu
-        case .places, .departed, .complete: true
-        case .sdnLayout, .sdnEntries, .advertised, .routerLinks: false
-        case .begin, .zones, .links, .elsewhere, .heartbeat, .listening, .heard, .scanned: false
+        case .locations, .departed, .complete: true
+        case .sdnLayout, .sdnEntries, .routerAdvertisements, .routerLinks: false
+        case .begin, .zones, .links, .remoteGuest, .heartbeat, .listening, .arpSightings,
+            .scanResult:
+            false
         }
     }
 }

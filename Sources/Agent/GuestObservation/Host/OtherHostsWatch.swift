@@ -36,8 +36,7 @@ package struct OtherHostsWatch: Sendable {
 
     private static let interval = Duration.seconds(5)
 
-    /// The state kept between iterations of the loop.
-    private struct Progress {
+    private struct LoopState {
         var connection: ObserverConnection?
         /// Which guests this node reported last time.
         var assignment: WatchAssignment?
@@ -48,23 +47,27 @@ package struct OtherHostsWatch: Sendable {
     /// Reports the guests of hosts without a running agent, until the task is cancelled.
     package func run() async {
         let reported = OtherGuests()
-        var progress = Progress()
+        var progress = LoopState()
         defer { stop(reported, &progress) }
         while !Task.isCancelled {
-            await turn(reported, &progress)
+            await reportChanges(reported, &progress)
             await reported.signal.wait(untilBeat: Self.interval)
         }
     }
 
     /// If this node leads, proposes the changed guests of hosts that do not report their own.
-    private func turn(_ reported: OtherGuests, _ progress: inout Progress) async {
+    private func reportChanges(_ reported: OtherGuests, _ progress: inout LoopState) async {
         let assignment = await assignment()
-        let places = view.withValues { $0.isAuthority(at: .now) ? $0.picture.places : nil }
-        let own = view.withValues(\.picture.node)
-        guard assignment.isLeader, let places else { return stop(reported, &progress) }
+        let locations = view.withValues {
+            $0.isAuthoritative(at: .now) ? $0.observed.locations : nil
+        }
+        let own = view.withValues(\.observed.node)
+        guard assignment.isLeader, let locations else { return stop(reported, &progress) }
         // When the last guest is gone, that still has to be reported.
-        let hasOthers = places.nodes.values.contains { $0 != own && assignment.scope.contains($0) }
-        if !hasOthers {
+        let hasRemoteGuests = locations.nodes.values.contains {
+            $0 != own && assignment.scope.contains($0)
+        }
+        if !hasRemoteGuests {
             disconnect(reported, &progress)
         } else if progress.connection == nil {
             connect(reported, &progress)
@@ -75,22 +78,22 @@ package struct OtherHostsWatch: Sendable {
             guest.node != own && assignment.scope.contains(guest.node)
         }
         // This stream may show a move earlier than the one about this host's guests.
-        let guests = found.filter { places.nodes[$0.key] == $0.value.node }
+        let guests = found.filter { locations.nodes[$0.key] == $0.value.node }
         let early = Set(found.keys).subtracting(guests.keys)
         let facts = guests.values.map { GuestFact.file($0.host, node: $0.node) }
-        let isTaken = await propose(facts, places, besides: own, assignment)
+        let isTaken = await propose(facts, locations, besides: own, assignment)
         progress.pending = isTaken ? early : Set(found.keys)
         progress.assignment = isTaken ? assignment : nil
     }
 
-    private func stop(_ reported: OtherGuests, _ progress: inout Progress) {
+    private func stop(_ reported: OtherGuests, _ progress: inout LoopState) {
         disconnect(reported, &progress)
         stateStore.failures.clear(.reportingOtherGuests)
     }
 
     /// Drops the stream of other hosts' guests while this node does not report them, to save
     /// memory.
-    private func disconnect(_ reported: OtherGuests, _ progress: inout Progress) {
+    private func disconnect(_ reported: OtherGuests, _ progress: inout LoopState) {
         progress.connection = nil
         progress.assignment = nil
         progress.pending = []
@@ -98,9 +101,9 @@ package struct OtherHostsWatch: Sendable {
         stateStore.failures.clear(.readingOtherGuests)
     }
 
-    private func connect(_ reported: OtherGuests, _ progress: inout Progress) {
+    private func connect(_ reported: OtherGuests, _ progress: inout LoopState) {
         do throws(HostNetworkError) {
-            progress.connection = try ObserverConnection(path: path, requests: [.others]) {
+            progress.connection = try ObserverConnection(path: path, requests: [.remoteGuests]) {
                 reported.apply($0)
             }
             stateStore.failures.clear(.readingOtherGuests)
@@ -112,15 +115,15 @@ package struct OtherHostsWatch: Sendable {
 
     /// Proposes other hosts' changed and deleted guests. Returns whether the cluster accepted them.
     private func propose(
-        _ facts: [GuestFact], _ places: GuestPlaces, besides own: String,
+        _ facts: [GuestFact], _ locations: GuestLocations, besides own: String,
         _ assignment: WatchAssignment
     ) async -> Bool {
         let gone = await stateStore.read { state in
-            state.guests(missingFrom: places) { $0 != own && assignment.scope.contains($0) }
+            state.guests(missingFrom: locations) { $0 != own && assignment.scope.contains($0) }
         }
         do throws(StateStoreError) {
             try await proposer.propose(
-                Findings(time: .now, facts: facts, gone: gone), assignment: assignment)
+                Observations(time: .now, facts: facts, gone: gone), assignment: assignment)
             stateStore.failures.clear(.reportingOtherGuests)
             return true
         } catch {
@@ -151,7 +154,7 @@ final class OtherGuests: Sendable {
     func apply(_ event: ObserverConnection.Event) {
         guard case .frames(let frames) = event else { return }
         let isChanged = values.withLock { values in
-            for case .elsewhere(let node, let guest) in frames {
+            for case .remoteGuest(let node, let guest) in frames {
                 values.guests[guest.vmid] = Guest(node: node, host: guest)
                 values.changed.insert(guest.vmid)
             }

@@ -3,26 +3,27 @@ import Planning
 
 /// Keeps some data of a guest for a moment after the sources stop seeing them.
 ///
-/// - The addresses of a family, for a minute. This only keeps the time: `AddressChoice` decides.
-///   Guests that start one after the other behind a late router lose theirs together, so that the
-///   brake holds all of them and not only the last ones.
+/// - The addresses of a family, for a minute. This only keeps the time: `GuestAddressSelection`
+///   decides. Guests that start one after the other behind a late router lose theirs together, so
+///   that the brake holds all of them and not only the last ones.
 /// - The bridge of an interface, for three seconds: a VM that stops is first removed
 ///   from its bridges, and is shown with them afterwards.
 /// - That a VM runs while it migrates, for half a minute: the host that it leaves sees
 ///   its process end.
 /// - That a VM is booting, for two minutes.
 struct GracePeriods {
-    private var addresses = Absences<AddressFacts.Family>(keptFor: .seconds(60), crowd: Brake.free)
+    private var addresses = GraceTimers<AddressFacts.Family>(
+        keptFor: .seconds(60), crowd: Brake.free)
     /// Since when bridges have been missing, keyed by NIC.
-    private var bridges = Absences<String>(keptFor: .seconds(3))
+    private var bridges = GraceTimers<String>(keptFor: .seconds(3))
     /// Since when VMs' processes have been missing, keyed by the node that sees none.
-    private var processes = Absences<String>(keptFor: .seconds(30))
+    private var processes = GraceTimers<String>(keptFor: .seconds(30))
     /// When each booting VM's grace period ends, keyed by VMID.
     private var bootEnds: [UInt32: ContinuousClock.Instant] = [:]
 
     /// When the next period ends; `nil` if none has begun.
-    var nextReview: ContinuousClock.Instant? {
-        [addresses.nextReview, bridges.nextReview, processes.nextReview, bootEnds.values.min()]
+    var nextExpiry: ContinuousClock.Instant? {
+        [addresses.nextExpiry, bridges.nextExpiry, processes.nextExpiry, bootEnds.values.min()]
             .compactMap(\.self).min()
     }
 
@@ -33,8 +34,9 @@ struct GracePeriods {
     }
 
     /// Whether a period of the guest has begun.
-    func runs(for vmid: UInt32) -> Bool {
-        addresses.concern(vmid) || bridges.concern(vmid) || processes.concern(vmid)
+    func isRunning(for vmid: UInt32) -> Bool {
+        addresses.hasMissingPart(vmid) || bridges.hasMissingPart(vmid)
+            || processes.hasMissingPart(vmid)
             || bootEnds[vmid] != nil
     }
 
@@ -55,11 +57,11 @@ struct GracePeriods {
         at now: ContinuousClock.Instant
     ) {
         let vmid = report.guest.id.vmid
-        guard let known, phase != .restored else { return end(of: vmid) }
+        guard let known, phase != .restoring else { return end(of: vmid) }
         keepBridges(in: &report.guest, known, now)
-        if phase != .migrated {
+        if phase != .migrating {
             processes.end(of: vmid)
-        } else if processes.keep(report.guest.node, of: vmid, at: now) {
+        } else if processes.recordMissing(report.guest.node, of: vmid, at: now) {
             report.guest.runState = known.runState
         }
     }
@@ -77,14 +79,14 @@ struct GracePeriods {
     ) {
         addresses.extendGracePeriods(of: vmid, unless: missing.contains, at: now)
         addresses.end(of: vmid, unless: missing.contains)
-        for family in missing { _ = addresses.keep(family, of: vmid, at: now) }
+        for family in missing { _ = addresses.recordMissing(family, of: vmid, at: now) }
     }
 
     /// Schedules a re-evaluation of the VM for the end of its boot period.
     mutating func scheduleEndOfBoot(
         bootSince start: ContinuousClock.Instant?, of vmid: UInt32, at now: ContinuousClock.Instant
     ) {
-        let end = start.map { $0 + .seconds(AddressFacts.Boot.lengthSeconds) }
+        let end = start.map { $0 + .seconds(AddressFacts.BootPhase.lengthSeconds) }
         bootEnds[vmid] = end.flatMap { $0 > now ? $0 : nil }
     }
 
@@ -98,7 +100,7 @@ struct GracePeriods {
             guard let former = known.interfaces.first(where: guest.interfaces[index].isSameNIC),
                 former.attachment?.bridge != nil
             else { continue }
-            guard bridges.keep(key, of: guest.id.vmid, at: now) else {
+            guard bridges.recordMissing(key, of: guest.id.vmid, at: now) else {
                 bridges.end(of: guest.id.vmid) { $0 != key }
                 continue
             }

@@ -9,19 +9,18 @@ enum GuestPhase: Hashable {
     /// No source can tell.
     case unknown
     /// The guest is stopped, although a backup runs a process for it.
-    case backedUp
+    case stoppedDuringBackup
     /// The guest's configuration is a stub, as while a restore replaces it.
-    case restored
+    case restoring
     /// The guest runs on another host, or will in a moment.
-    case migrated
+    case migrating
     /// The guest was destroyed, and nothing but a stub has its VMID.
     case gone
 }
 
 /// The latest facts about one guest, with the history needed to decide its phase.
 struct GuestHistory {
-    /// A report of Proxmox's API.
-    struct Reported {
+    struct APIReport {
         let report: GuestReport
         /// When the report was made, and when its addresses were read.
         let time: ContinuousClock.Instant
@@ -29,17 +28,17 @@ struct GuestHistory {
     }
 
     private(set) var host: HostGuest?
-    private(set) var api: Reported?
+    private(set) var api: APIReport?
     private(set) var file: (guest: HostGuest, node: String)?
     /// When this host saw the guest start.
     private var startedAt: ContinuousClock.Instant?
     /// When its guest agent last answered, or may have.
-    var seenAt: ContinuousClock.Instant?
+    var agentSeenAt: ContinuousClock.Instant?
     /// Whether the guest was running when its current backup began. A backup in "stop" mode stops
     /// and restarts it.
     private(set) var ranBeforeBackup = false
     /// Whether, at the last merge, the cluster state and the facts agreed on the guest's node.
-    var wasHere = false
+    var wasOnReportedNode = false
     /// No fact has come since the last report.
     var isMerged = false
     /// When the VM began to boot; `nil` if it does not run, or ran before it was first seen.
@@ -52,7 +51,7 @@ struct GuestHistory {
     /// Returns the boot state to keep across a configuration reload; `nil` if no boot is under way
     /// or about to be recorded.
     func afterReload(at now: ContinuousClock.Instant) -> GuestHistory? {
-        guard boot(at: now) != .over || isNewOnHost && !isMerged else { return nil }
+        guard boot(at: now) != .finished || isNewOnHost && !isMerged else { return nil }
         var history = GuestHistory(isNewOnHost: isNewOnHost)
         history.startedAt = startedAt
         history.bootedAt = bootedAt
@@ -63,8 +62,8 @@ struct GuestHistory {
         isMerged = false
         switch fact {
         case .api(let report, let polledAt):
-            api = Reported(report: report, time: time, polledAt: polledAt)
-            if report.addresses == .observed { seenAt = polledAt ?? seenAt }
+            api = APIReport(report: report, time: time, polledAt: polledAt)
+            if report.addresses == .observed { agentSeenAt = polledAt ?? agentSeenAt }
         case .host(let guest):
             if guest.isRunning, host?.isRunning == false { startedAt = time }
             host = guest
@@ -79,7 +78,7 @@ struct GuestHistory {
     }
 
     /// The API's report, with the run state and addresses unknown if they predate the last start.
-    var reported: GuestReport? {
+    var currentAPIReport: GuestReport? {
         guard let api, let startedAt else { return api?.report }
         var report = api.report
         if api.time < startedAt { report.guest.runState = .unknown }
@@ -105,14 +104,14 @@ struct GuestHistory {
         }
     }
 
-    func boot(at now: ContinuousClock.Instant) -> AddressFacts.Boot {
-        guard let end = bootedAt.map({ $0 + .seconds(AddressFacts.Boot.lengthSeconds) }) else {
-            return .over
+    func boot(at now: ContinuousClock.Instant) -> AddressFacts.BootPhase {
+        guard let end = bootedAt.map({ $0 + .seconds(AddressFacts.BootPhase.lengthSeconds) }) else {
+            return .finished
         }
-        if now < end { return .underWay }
-        // `justOver` is brief, since what was captured during the boot may be lost later, for
+        if now < end { return .booting }
+        // `justFinished` is brief, since what was captured during the boot may be lost later, for
         // example when the observer restarts.
-        return startedAt != nil && now < end + .seconds(15) ? .justOver : .over
+        return startedAt != nil && now < end + .seconds(15) ? .justFinished : .finished
     }
 
     /// Decides what the guest's phase is.
@@ -124,20 +123,20 @@ struct GuestHistory {
         if guest.isStub, guest.id.incarnation.isEmpty, let known, known.kind == guest.kind,
             known.isSettled, !known.isStub
         {
-            return isGone ? .gone : .restored
+            return isGone ? .gone : .restoring
         }
         let before = known?.id == guest.id && !isGone ? known : nil
         let ran = before?.runState == .running || before?.runState == .paused
         ranBeforeBackup = guest.lock == "backup" && (ranBeforeBackup || ran)
         if guest.kind == .qemu, guest.runState != .unknown, guest.runState != .stopped {
-            let isHeard = reported?.addresses == .observed
+            let isHeard = currentAPIReport?.addresses == .observed
             let isIdle = guest.lock == "backup" && before != nil && !ranBeforeBackup && !isHeard
             if isIdle || report.addresses == .unknown(reason: .prelaunch) && host == nil {
-                return .backedUp
+                return .stoppedDuringBackup
             }
         }
         if guest.kind == .qemu, guest.lock == "migrate", guest.runState == .stopped, ran {
-            return .migrated
+            return .migrating
         }
         return switch guest.runState {
         case .running: isStarting ? .starting : .running

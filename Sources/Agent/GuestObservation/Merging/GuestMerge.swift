@@ -12,42 +12,42 @@ import ProxmoxGuests
 /// It has no clock and does no I/O. It keeps the facts about this host's guests, and those about
 /// others only while it may need them again.
 package struct GuestMerge: Sendable {
-    private var builder: HostReport
-    private let keepsNeighbours: Bool
-    /// Whether addresses captured on guests' ports are used.
-    private let keepsHeard: Bool
-    private let asksGuests: Bool
+    private var builder: GuestReportBuilder
+    private let usesNeighbourTable: Bool
+    private let usesCapture: Bool
+    private let probesGuests: Bool
     /// Whether this host is configured to export guests' notes to NetBox; `nil` if it does not say.
-    let showsNotes: Bool?
+    let exportsNotes: Bool?
     private var gracePeriods: GracePeriods?
     private let notes = GuestNotesReader()
     private let ownsAddressTags: Bool
     private var histories: [UInt32: GuestHistory] = [:]
     /// Each guest's node according to Proxmox's files; `nil` while the observer is not reporting.
-    private var places: GuestPlaces?
-    /// The value of `places` before a configuration reload, kept until the observer reports again.
-    private var formerPlaces: GuestPlaces?
+    private var locations: GuestLocations?
+    /// The value of `locations` before a configuration reload, kept until the observer reports
+    /// again.
+    private var locationsBeforeReload: GuestLocations?
     /// The address checks to request from the observer, keyed by VMID.
-    private(set) var orders: [UInt32: PortOrders] = [:]
+    private(set) var portChecks: [UInt32: PortChecks] = [:]
 
     /// Creates an empty merge. `isOnce` is for commands that read the guests once, and cannot wait
     /// for the end of a grace period.
     package init(_ configuration: Configuration, cluster: ClusterID, isOnce: Bool = false) {
-        builder = HostReport(
+        builder = GuestReportBuilder(
             cluster: cluster, node: "", routingDomains: configuration.proxmox.routingDomains,
             zones: [:])
-        keepsNeighbours = isOnce || configuration.usesNeighbours
-        keepsHeard = isOnce || configuration.listensToGuests == true
-        asksGuests = configuration.asksGuests == true
+        usesNeighbourTable = isOnce || configuration.usesNeighbours
+        usesCapture = isOnce || configuration.listensToGuests == true
+        probesGuests = configuration.asksGuests == true
         ownsAddressTags = configuration.writesAddressTags != nil
-        showsNotes = configuration.sendsNotes
+        exportsNotes = configuration.sendsNotes
         gracePeriods = isOnce ? nil : GracePeriods()
     }
 
     /// Carries boot times over a configuration reload, so that booting VMs keep their grace period.
     mutating func resume(from former: GuestMerge, at now: ContinuousClock.Instant) {
         histories = former.histories.compactMapValues { $0.afterReload(at: now) }
-        formerPlaces = former.places ?? former.formerPlaces
+        locationsBeforeReload = former.locations ?? former.locationsBeforeReload
     }
 
     /// The routing domains of the configuration, by bridge, VLAN, vnet or zone.
@@ -56,32 +56,33 @@ package struct GuestMerge: Sendable {
     /// The guests with competing addresses on a NIC. The outcome depends on other guests'
     /// addresses.
     var guestsWithChangeChecks: Set<UInt32> {
-        Set(orders.filter { !$0.value.changeChecks.isEmpty }.keys)
+        Set(portChecks.filter { !$0.value.changeChecks.isEmpty }.keys)
     }
 
     /// When the next grace period ends, which may change a report; `nil` if none is running.
-    var nextReview: ContinuousClock.Instant? { gracePeriods?.nextReview }
+    var nextExpiry: ContinuousClock.Instant? { gracePeriods?.nextExpiry }
 
     /// Returns the guests to report again because a grace period has ended.
     func due(at now: ContinuousClock.Instant) -> Set<UInt32> { gracePeriods?.due(at: now) ?? [] }
 
     /// Stores the facts. Returns the guests to report, and those that count as gone.
-    mutating func add(_ findings: Findings) -> (vmids: [UInt32], gone: [GuestID]) {
+    mutating func add(_ findings: Observations) -> (vmids: [UInt32], gone: [GuestID]) {
         var vmids: Set<UInt32> = []
-        let hasListed = places != nil
-        let formerPlaces = formerPlaces
-        if findings.hostNews != nil { self.formerPlaces = nil }
-        switch findings.hostNews {
-        case .heard(let node, let zones, let new)?:
+        let hasListed = locations != nil
+        let locationsBeforeReload = locationsBeforeReload
+        if findings.observerStatus != nil { self.locationsBeforeReload = nil }
+        switch findings.observerStatus {
+        case .reporting(let node, let zones, let new)?:
             builder.node = node
             builder.zones = zones
-            places = new ?? places
+            locations = new ?? locations
         case .silent?:
             vmids = dropObserverData()
         case nil: break
         }
         for fact in findings.facts where !isOutdated(fact) {
-            let isNew = hasListed || formerPlaces.map { $0.nodes[fact.vmid] == nil } ?? false
+            let isNew =
+                hasListed || locationsBeforeReload.map { $0.nodes[fact.vmid] == nil } ?? false
             histories[fact.vmid, default: GuestHistory(isNewOnHost: isNew)].record(
                 fact, at: findings.time)
             vmids.insert(fact.vmid)
@@ -97,13 +98,13 @@ package struct GuestMerge: Sendable {
         guard case .api(let report, _) = fact, report.guest.node == builder.node,
             histories[fact.vmid]?.host == nil
         else { return false }
-        return places?.nodes[fact.vmid].map { $0 != builder.node } ?? false
+        return locations?.nodes[fact.vmid].map { $0 != builder.node } ?? false
     }
 
     /// Drops the observer's data and falls back to the API. Returns the VMIDs whose data was
     /// dropped.
     private mutating func dropObserverData() -> Set<UInt32> {
-        places = nil
+        locations = nil
         let own = histories.filter { $0.value.host != nil }
         for (vmid, history) in own {
             forget(vmid)
@@ -116,7 +117,7 @@ package struct GuestMerge: Sendable {
 
     /// Handles reports that did not reach the cluster, and returns the local guests to retry. Facts
     /// about other hosts' guests are dropped, since they may be stale by the next attempt.
-    mutating func abandon(_ vmids: some Sequence<UInt32>) -> [UInt32] {
+    mutating func recordFailedProposal(_ vmids: some Sequence<UInt32>) -> [UInt32] {
         vmids.filter { vmid in
             if histories[vmid]?.host == nil { forget(vmid) }
             return histories[vmid] != nil
@@ -125,7 +126,7 @@ package struct GuestMerge: Sendable {
 
     private mutating func forget(_ vmid: UInt32) {
         histories[vmid] = nil
-        orders[vmid] = nil
+        portChecks[vmid] = nil
         gracePeriods?.end(of: vmid)
     }
 
@@ -146,25 +147,26 @@ package struct GuestMerge: Sendable {
         }
         let before = known?.id == report.guest.id ? known : nil
         // After a migration the new host reports the guest, even if this one still has facts.
-        let hasLeft = history.wasHere && before.map { $0.node != report.guest.node } ?? false
+        let hasLeft =
+            history.wasOnReportedNode && before.map { $0.node != report.guest.node } ?? false
         if hasLeft, history.host != nil, report.guest.lock == "migrate" { return nil }
         let phase = history.phase(of: report, after: known, isGone: isGone)
         if phase == .gone || hasLeft && history.host == nil && history.isMerged {
             if history.host == nil { forget(vmid) }
             return nil
         }
-        if phase == .restored, let known { report = known.restored(under: report.guest) }
+        if phase == .restoring, let known { report = known.restored(under: report.guest) }
         if ownsAddressTags { report = report.withoutAddressTags }
-        if phase == .backedUp {
+        if phase == .stoppedDuringBackup {
             report.guest.runState = .stopped
             report.addresses = .unknown(reason: .stopped)
         }
         gracePeriods?.apply(to: &report, in: phase, known: before, at: now)
-        history.wasHere = before?.node == report.guest.node
+        history.wasOnReportedNode = before?.node == report.guest.node
         history.isMerged = true
         // Assume that the guest agent answered just now: traffic captured before pipam's agent
         // started may be older than its last answer.
-        if before?.hasBeenObserved ?? false { history.seenAt = history.seenAt ?? now }
+        if before?.hasBeenObserved ?? false { history.agentSeenAt = history.agentSeenAt ?? now }
         history.updateBootTime(of: report.guest, after: before, on: builder.node, at: now)
         histories[vmid] = history
         return facts(of: report, known: before, history, at: moment)
@@ -175,16 +177,19 @@ package struct GuestMerge: Sendable {
     )
         -> AddressFacts
     {
-        let age = history.seenAt.map { UInt64(clamping: (now.instant - $0).components.seconds) }
+        let age = history.agentSeenAt.map {
+            UInt64(clamping: (now.instant - $0).components.seconds)
+        }
         return AddressFacts(
-            report: notes.applied(to: report), known: known,
-            seenSeconds: age.map { now.seconds - min($0, now.seconds) } ?? 0,
-            overdue: gracePeriods?.overdueAddresses(of: report.guest.id.vmid, at: now.instant)
+            report: notes.applied(to: report), stored: known,
+            agentSeenSeconds: age.map { now.seconds - min($0, now.seconds) } ?? 0,
+            overdueFamilies: gracePeriods?.overdueAddresses(
+                of: report.guest.id.vmid, at: now.instant)
                 ?? [],
-            ports: keepsHeard ? history.host?.heard ?? [:] : nil,
-            hints: keepsNeighbours ? history.host?.neighbours ?? [:] : nil,
-            mayAsk: asksGuests, nowSeconds: now.seconds,
-            boot: gracePeriods == nil ? .over : history.boot(at: now.instant))
+            ports: usesCapture ? history.host?.heard ?? [:] : nil,
+            neighbourAddresses: usesNeighbourTable ? history.host?.neighbours ?? [:] : nil,
+            mayProbe: probesGuests, nowSeconds: now.seconds,
+            boot: gracePeriods == nil ? .finished : history.boot(at: now.instant))
     }
 
     /// Chooses the addresses of the drafts, and returns the finished reports. It is separate from
@@ -197,26 +202,28 @@ package struct GuestMerge: Sendable {
         var reports: [GuestReport] = []
         for var facts in drafts {
             // A one-shot command cannot wait out a grace period, so it ignores earlier addresses.
-            if gracePeriods == nil, facts.report.addresses == .observed { facts.known = nil }
-            let choice = AddressChoice(facts, validator: &validator)
+            if gracePeriods == nil, facts.report.addresses == .observed { facts.stored = nil }
+            let choice = GuestAddressSelection(facts, validator: &validator)
             reports.append(choice.report)
-            remember(choice, of: choice.report.guest.id.vmid, at: now)
+            updateTimersAndChecks(choice, of: choice.report.guest.id.vmid, at: now)
         }
         return reports
     }
 
-    private mutating func remember(
-        _ choice: AddressChoice, of vmid: UInt32, at now: ContinuousClock.Instant
+    private mutating func updateTimersAndChecks(
+        _ choice: GuestAddressSelection, of vmid: UInt32, at now: ContinuousClock.Instant
     ) {
         guard let history = histories[vmid] else { return }
-        gracePeriods?.updateFamilies(missing: choice.missing, of: vmid, at: now)
+        gracePeriods?.updateFamilies(missing: choice.missingFamilies, of: vmid, at: now)
         let guest = choice.report.guest
-        let awaitsBoot = guest.isBooting || keepsHeard && !guest.hasBeenObserved
+        let awaitsBoot = guest.isBooting || usesCapture && !guest.hasBeenObserved
         gracePeriods?.scheduleEndOfBoot(
             bootSince: awaitsBoot ? history.bootedAt : nil, of: vmid, at: now)
-        orders[vmid] = choice.orders.count == 0 || history.host == nil ? nil : choice.orders
+        portChecks[vmid] =
+            choice.portChecks.count == 0 || history.host == nil ? nil : choice.portChecks
         let isNeeded =
-            history.host != nil || history.ranBeforeBackup || gracePeriods?.runs(for: vmid) ?? false
+            history.host != nil || history.ranBeforeBackup
+            || gracePeriods?.isRunning(for: vmid) ?? false
         // Keep the entry if a fact has arrived since the draft and still has to be merged.
         if !isNeeded, history.isMerged { histories[vmid] = nil }
     }
@@ -231,7 +238,7 @@ package struct GuestMerge: Sendable {
             guard id.incarnation.isEmpty, !isGone, let known, known.kind == kind else { return id }
             return known.id
         }
-        var reported = history.reported
+        var reported = history.currentAPIReport
         if let guest = reported?.guest, !guest.isStub {
             reported?.guest.id = identity(guest.id, guest.kind)
         }
@@ -245,7 +252,7 @@ package struct GuestMerge: Sendable {
         }
         let before = known?.id == id ? known : nil
         return history.host == nil
-            ? builder.configured(host, as: id, configuration, known: before)
+            ? builder.configurationOnlyReport(host, as: id, configuration, known: before)
             : builder.report(of: host, as: id, configuration, beside: reported, known: before)
     }
 }

@@ -25,13 +25,13 @@ package final class GuestProposer: Sendable {
         /// Guests whose reports the cluster has not committed yet.
         var pending: Set<UInt32> = []
         /// The state has caught up with the cluster since the start, and since the last failure.
-        var isCurrent = false
+        var isCaughtUp = false
     }
 
     /// How many guests are merged and proposed before another source has its turn.
-    private static let turnGuests = 1_024
+    private static let guestsPerBatch = 1_024
     /// The shortest pause between two rounds of retries and expired grace periods.
-    private static let reviewPause = Duration.seconds(1)
+    private static let retryInterval = Duration.seconds(1)
     private static let idleInterval = Duration.seconds(600)
 
     private let values: Mutex<Values>
@@ -55,13 +55,13 @@ package final class GuestProposer: Sendable {
     }
 
     /// The address checks that the observer should run on guests' ports, keyed by VMID.
-    var orders: [UInt32: PortOrders] { values.withLock { $0.merge.orders } }
+    var portChecks: [UInt32: PortChecks] { values.withLock { $0.merge.portChecks } }
 
     /// The guests with competing addresses on a NIC, where the choice depends on other guests.
     var guestsWithChangeChecks: Set<UInt32> { values.withLock { $0.merge.guestsWithChangeChecks } }
 
     /// Whether the state has caught up with the cluster.
-    var isCurrent: Bool { values.withLock { $0.isCurrent } }
+    var isCaughtUp: Bool { values.withLock { $0.isCaughtUp } }
 
     /// Merges findings, and returns when the cluster has what changed.
     ///
@@ -70,7 +70,7 @@ package final class GuestProposer: Sendable {
     /// After an error `run` proposes this host's guests again. The rest has to be found again.
     @discardableResult
     package func propose(
-        _ findings: Findings, assignment: WatchAssignment
+        _ findings: Observations, assignment: WatchAssignment
     ) async throws(StateStoreError) -> Outcome {
         if let list = findings.hostList { split?.record(list) }
         let (vmids, gone) = values.withLock { $0.merge.add(findings) }
@@ -87,7 +87,7 @@ package final class GuestProposer: Sendable {
             let now = ContinuousClock.now
             let (vmids, next) = values.withLock { values in
                 defer { values.pending = [] }
-                return (values.pending.union(values.merge.due(at: now)), values.merge.nextReview)
+                return (values.pending.union(values.merge.due(at: now)), values.merge.nextExpiry)
             }
             guard !vmids.isEmpty else {
                 stateStore.failures.clear(.reviewingGuests)
@@ -96,37 +96,38 @@ package final class GuestProposer: Sendable {
             }
             do {
                 _ = try await propose(
-                    vmids.sorted(), beside: Findings(time: now), assignment: await assignment())
+                    vmids.sorted(), beside: Observations(time: now), assignment: await assignment())
                 stateStore.failures.clear(.reviewingGuests)
             } catch {
                 // What has failed is pending again.
                 stateStore.failures.setGuestsNotRecorded(error, by: .reviewingGuests)
             }
-            await Task.pause(for: Self.reviewPause)
+            await Task.pause(for: Self.retryInterval)
         }
     }
 
     /// Merges and proposes guests in batches. Host data goes with the first batch, and deleted
     /// guests with the last.
     private func propose(
-        _ vmids: [UInt32], beside findings: Findings, assignment: WatchAssignment
+        _ vmids: [UInt32], beside findings: Observations, assignment: WatchAssignment
     ) async throws(StateStoreError) -> Outcome {
         var outcome = Outcome()
-        for start in stride(from: 0, to: max(1, vmids.count), by: Self.turnGuests) {
-            let turn = Array(vmids.dropFirst(start).prefix(Self.turnGuests))
-            var part = start == 0 ? findings : Findings(time: findings.time)
-            part.gone = start + turn.count == vmids.count ? findings.gone : []
+        for start in stride(from: 0, to: max(1, vmids.count), by: Self.guestsPerBatch) {
+            let batch = Array(vmids.dropFirst(start).prefix(Self.guestsPerBatch))
+            var part = start == 0 ? findings : Observations(time: findings.time)
+            part.gone = start + batch.count == vmids.count ? findings.gone : []
             do throws(StateStoreError) {
                 await turnstile.begin()
                 defer { turnstile.end() }
-                let changes = try await mergeAndPropose(turn, beside: part, assignment: assignment)
+                let changes = try await mergeAndPropose(batch, beside: part, assignment: assignment)
                 outcome.changed += changes.changed
                 outcome.gone += changes.gone
                 outcome.problems += changes.problems
             } catch {
                 values.withLock { values in
-                    values.isCurrent = false
-                    values.pending.formUnion(values.merge.abandon(vmids.dropFirst(start)))
+                    values.isCaughtUp = false
+                    values.pending.formUnion(
+                        values.merge.recordFailedProposal(vmids.dropFirst(start)))
                 }
                 throw error
             }
@@ -138,7 +139,7 @@ package final class GuestProposer: Sendable {
     /// only the state has, such as addresses seen in traffic. Without a leader this takes seconds,
     /// so cancellation ends the wait at once.
     func catchUp() async throws(StateStoreError) {
-        guard !isCurrent else { return }
+        guard !isCaughtUp else { return }
         let (failures, feed) = AsyncStream.makeStream(of: StateStoreError?.self)
         let reader = Task { [stateStore] in
             do throws(StateStoreError) {
@@ -151,11 +152,11 @@ package final class GuestProposer: Sendable {
         defer { reader.cancel() }
         guard let outcome = await failures.first(where: { _ in true }) else { throw .stopped }
         if let outcome { throw outcome }
-        values.withLock { $0.isCurrent = true }
+        values.withLock { $0.isCaughtUp = true }
     }
 
     private func mergeAndPropose(
-        _ vmids: [UInt32], beside findings: Findings, assignment: WatchAssignment
+        _ vmids: [UInt32], beside findings: Observations, assignment: WatchAssignment
     ) async throws(StateStoreError) -> ProposedChanges {
         try await catchUp()
         // Keep no copy of the state: the next command would have to duplicate it.
@@ -171,26 +172,26 @@ package final class GuestProposer: Sendable {
         let otherSide = await otherSide(before: drafts.map(\.report.guest), beside: findings)
         let changes = await stateStore.read { state in
             let state = copy state
-            var (reports, showsNotes) = values.withLock { values in
+            var (reports, exportsNotes) = values.withLock { values in
                 (
                     values.merge.reports(of: drafts, in: state, at: now.instant),
-                    values.merge.showsNotes
+                    values.merge.exportsNotes
                 )
             }
             if let otherSide { withhold(&reports, touching: otherSide, in: state) }
             let needsNotes =
-                showsNotes
+                exportsNotes
                 ?? (!state.rules.withholdsNotes && state.settings.ipamServers["netbox"] != nil)
             for index in reports.indices where !needsNotes {
                 reports[index].guest.withholdComment(by: state.rules)
             }
             return ProposedChanges(
                 reports,
-                beside: otherSide?.spared(in: findings, state) ?? findings,
+                beside: otherSide?.excludingThisSide(in: findings, state) ?? findings,
                 assignment: assignment,
                 routingDomains: values.withLock { $0.merge.routingDomains }, state: state)
         }
-        for portion in changes.portions {
+        for portion in changes.batches {
             try await stateStore.propose(
                 portion, atSeconds: WallClock.nowSeconds(), covering: assignment.covered,
                 isOrdered: true)
@@ -200,7 +201,9 @@ package final class GuestProposer: Sendable {
 
     /// The hosts beyond a split. Those that would lose a guest or their place among the hosts are
     /// asked first, since the split may be new.
-    private func otherSide(before guests: [Guest], beside findings: Findings) async -> OtherSide? {
+    private func otherSide(before guests: [Guest], beside findings: Observations) async
+        -> OtherSide?
+    {
         guard let split else { return nil }
         let known = split.otherSide
         let losses = await stateStore.read { HostLosses(guests, findings, in: $0, besides: known) }
@@ -213,10 +216,10 @@ package final class GuestProposer: Sendable {
     private func withhold(
         _ reports: inout [GuestReport], touching side: OtherSide, in state: ReplicatedState
     ) {
-        let held = Set(reports.filter { side.isTouched(by: $0, in: state) }.map(\.guest.id.vmid))
+        let held = Set(reports.filter { side.isAffected(by: $0, in: state) }.map(\.guest.id.vmid))
         reports.removeAll { held.contains($0.guest.id.vmid) }
         values.withLock { values in
-            let own = values.merge.abandon(held)
+            let own = values.merge.recordFailedProposal(held)
             values.pending.formUnion(own)
         }
     }

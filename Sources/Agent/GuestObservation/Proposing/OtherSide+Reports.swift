@@ -5,16 +5,18 @@ import Inventory
 /// What may be reported while the Proxmox cluster is split.
 extension OtherSide {
     /// Whether a report is about a guest of that side, or would take the place of one.
-    func isTouched(by report: GuestReport, in state: borrowing ReplicatedState) -> Bool {
+    func isAffected(by report: GuestReport, in state: borrowing ReplicatedState) -> Bool {
         if has(report.guest.node) { return true }
         guard let known = state.guest(numbered: report.guest.id.vmid) else { return false }
         return known.goneAtSeconds == nil && has(known.guest.node)
     }
 
     /// The findings without that side's guests, and without what stands for the whole cluster.
-    func spared(in findings: Findings, _ state: borrowing ReplicatedState) -> Findings {
+    func excludingThisSide(in findings: Observations, _ state: borrowing ReplicatedState)
+        -> Observations
+    {
         let guests = state.guests
-        var rest = Findings(time: findings.time, links: findings.links)
+        var rest = Observations(time: findings.time, links: findings.links)
         rest.gone = findings.gone.filter { guests[$0].map { !has($0.guest.node) } ?? true }
         return rest
     }
@@ -29,7 +31,8 @@ struct HostLosses: Sendable {
 
     /// - Parameter side: the hosts that are known to be split off, and so lose nothing.
     init(
-        _ guests: [Guest], _ findings: Findings, in state: ReplicatedState, besides side: OtherSide?
+        _ guests: [Guest], _ findings: Observations, in state: ReplicatedState,
+        besides side: OtherSide?
     ) {
         if !findings.hosts.isEmpty {
             hosts = Set(state.hosts.map(\.name)).subtracting(findings.hosts.map(\.name))

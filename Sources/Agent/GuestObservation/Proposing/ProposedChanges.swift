@@ -7,13 +7,13 @@ import StateStorage
 /// The difference between merged reports and the state, as commands.
 struct ProposedChanges: Sendable {
     /// The most guests in one proposal: with more, readers of the state would wait too long.
-    private static let portionGuests = 64
+    private static let guestsPerBatch = 64
     /// The most guests in one proposal while most are new. Each proposal waits for the disk, and
     /// nobody is waiting to read while 100,000 guests are added.
-    private static let newPortionGuests = 256
+    private static let newGuestsPerBatch = 256
 
     /// The commands to propose, in this order. Each portion fits an entry of the log.
-    let portions: [[Command.Body]]
+    let batches: [[Command.Body]]
     /// Guests that are new or have changed.
     let changed: [GuestID]
     /// Guests that were destroyed, with their names.
@@ -27,7 +27,7 @@ struct ProposedChanges: Sendable {
     /// - Parameter assignment: which guests this node reports.
     /// - Parameter routingDomains: those of the configuration.
     init(
-        _ reports: [GuestReport], beside findings: Findings, assignment: WatchAssignment,
+        _ reports: [GuestReport], beside findings: Observations, assignment: WatchAssignment,
         routingDomains: [String: RoutingDomain] = [:], state: borrowing ReplicatedState
     ) {
         let guests = state.guests
@@ -55,20 +55,20 @@ struct ProposedChanges: Sendable {
         gone = findings.gone.filter { guests[$0]?.goneAtSeconds == nil }
             .map { ($0, guests[$0]?.guest.name) }
         pieces += gone.map { .reportGone([$0.id]) }
-        let sized = pieces.map { SizedPiece($0, covering: assignment.covered) }
+        let sized = pieces.map { SizedCommand($0, covering: assignment.covered) }
         let fitting = sized.filter(\.fits)
         problems = sized.filter { !$0.fits }.map(\.problem)
         changed = fitting.compactMap(\.guest)
         let isNew = changed.count { guests[$0] == nil } * 2 > changed.count
-        portions = EntryPacking.portions(
-            of: fitting, upTo: isNew ? Self.newPortionGuests : Self.portionGuests, size: \.octets
+        batches = EntryPacking.portions(
+            of: fitting, upTo: isNew ? Self.newGuestsPerBatch : Self.guestsPerBatch, size: \.octets
         )
         .map { $0.map(\.body).joined }
     }
 }
 
 /// A single command with its encoded size, for packing into log entries.
-private struct SizedPiece {
+private struct SizedCommand {
     let body: Command.Body
     /// The size of its command.
     let octets: Int

@@ -9,27 +9,28 @@ struct HostPrefixes: Sendable {
 
     private static let linkLimit = 256
     /// The most changes reported in a burst before rate limiting begins.
-    private static let burst = 10
+    private static let reportBurstLimit = 10
 
     private var lists: [LinkPrefix.Link: PrefixList]
     private var budget: ReportBudget
     /// The statically configured IPv6 addresses of this host's guests.
-    var fixedAddresses: [IPAddress] = []
+    var staticAddresses: [IPAddress] = []
     /// The prefixes to report to the cluster, keyed by link. Changes to them are rate-limited.
     private(set) var reported: [LinkPrefix.Link: [LinkPrefix]]
 
     init(_ stored: [LinkPrefix.Link: [LinkPrefix]], at now: ContinuousClock.Instant) {
         reported = stored
         lists = stored.mapValues { PrefixList($0, at: now) }
-        budget = ReportBudget(burst: Self.burst, at: now)
+        budget = ReportBudget(burst: Self.reportBurstLimit, at: now)
     }
 
     /// Follows the prefixes that a restore has added to the state.
-    mutating func adopt(_ stored: [LinkPrefix.Link: [LinkPrefix]], at now: ContinuousClock.Instant)
-    {
+    mutating func mergeStored(
+        _ stored: [LinkPrefix.Link: [LinkPrefix]], at now: ContinuousClock.Instant
+    ) {
         for (link, prefixes) in stored
         where prefixes != reported[link] && (lists[link] != nil || lists.count < Self.linkLimit) {
-            lists[link, default: PrefixList(at: now)].adopt(prefixes, at: now)
+            lists[link, default: PrefixList(at: now)].mergeStored(prefixes, at: now)
         }
     }
 
@@ -51,12 +52,12 @@ struct HostPrefixes: Sendable {
         if lists.count >= Self.linkLimit { lists = lists.filter { host[$0.key.bridge] != nil } }
         for (link, advertisements) in heard where lists[link] != nil || lists.count < Self.linkLimit
         {
-            lists[link, default: PrefixList(at: now)].fixedAddresses = fixedAddresses
+            lists[link, default: PrefixList(at: now)].staticAddresses = staticAddresses
             for advertisement in advertisements {
                 lists[link]?.record(advertisement, at: now)
             }
         }
-        for link in lists.keys { lists[link]?.review(at: now) }
+        for link in lists.keys { lists[link]?.expirePrefixes(at: now) }
         let present = lists.mapValues(\.prefixes).filter { !$0.value.isEmpty }
         // Two routers that take turns with one prefix are no change.
         let facts = { (prefixes: [LinkPrefix]) in

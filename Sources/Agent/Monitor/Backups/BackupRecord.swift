@@ -21,5 +21,5 @@ extension BackupRecord: VersionedDocument {
     static let maximumOctets = 4_096
     static let fileName = "backups.json"
 
-    var objection: String? { nil }
+    var validationError: String? { nil }
 }

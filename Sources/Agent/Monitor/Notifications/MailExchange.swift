@@ -28,7 +28,7 @@ package actor MailExchange {
         var version: Int = 1
         var cluster: String?
         var ledger = MailLedger()
-        var objection: String? { nil }
+        var validationError: String? { nil }
     }
 
     /// Returns the URL of this host's web page; `nil` if it serves none.

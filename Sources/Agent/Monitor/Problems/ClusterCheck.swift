@@ -142,7 +142,7 @@ struct ClusterCheck: Sendable {
             problems = [.memberCertificate(expiry: expiry, hasEnded: expiry <= nowSeconds, issuer)]
         }
         // Only a host that has the CA can replace it.
-        if issuer != .otherMember, let ca = files.endingCA(nowSeconds: nowSeconds) {
+        if issuer != .otherMember, let ca = files.expiringCA(nowSeconds: nowSeconds) {
             problems.append(
                 .caEnding(
                     expiry: ca.expirySeconds, hasSuccessor: ca.hasSuccessor,

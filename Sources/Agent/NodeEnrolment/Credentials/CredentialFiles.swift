@@ -70,7 +70,7 @@ package struct CredentialFiles: Equatable, Sendable {
 
     /// When the CA that issued the node's certificate expires, and whether a later CA is trusted
     /// already; `nil` unless it is time to replace it.
-    package func endingCA(nowSeconds: Int64) -> (expirySeconds: Int64, hasSuccessor: Bool)? {
+    package func expiringCA(nowSeconds: Int64) -> (expirySeconds: Int64, hasSuccessor: Bool)? {
         let latest = nowSeconds + CertificatePolicy().caWarningSeconds
         let ending = caCertificates.filter { $0.notAfterSeconds < latest }
         return ending.first(where: certificate.isIssued).map {
@@ -122,7 +122,7 @@ package struct CredentialFiles: Equatable, Sendable {
     }
 
     /// Why peers would reject these credentials; `nil` if they are valid.
-    package func objection(uri: String, nowSeconds: Int64) -> String? {
+    package func rejectionReason(uri: String, nowSeconds: Int64) -> String? {
         guard certificate.uris == [uri] else { return "the certificate belongs to another node" }
         guard certificate.notAfterSeconds > nowSeconds else { return "the certificate has expired" }
         guard caCertificates.contains(where: certificate.isIssued) else {

@@ -7,7 +7,7 @@ import Threads
 /// new connections use the new ones without a restart.
 package final class NodeCredentials: Sendable {
     /// The certificate, key and CAs for mutual TLS with peers.
-    package struct Material: Equatable, Sendable {
+    package struct TLSCredentials: Equatable, Sendable {
         /// The node's certificate, in PEM form.
         package let certificatePEM: String
         /// The node's private key, in PEM form.
@@ -32,9 +32,9 @@ package final class NodeCredentials: Sendable {
     package static let interval = Duration.seconds(5)
 
     private struct State {
-        var material: Material
+        var material: TLSCredentials
         /// The SHA-256 digest of the files that were last loaded.
-        var seen: [UInt8]
+        var fileDigest: [UInt8]
         var problem: String?
     }
 
@@ -45,11 +45,11 @@ package final class NodeCredentials: Sendable {
     package init(dataDirectory path: String) throws(OperationError) {
         self.path = path
         let (material, seen) = try Self.read(path)
-        state = Mutex(State(material: material, seen: seen))
+        state = Mutex(State(material: material, fileDigest: seen))
     }
 
     /// The credentials for new connections.
-    package var current: Material { state.withLock { $0.material } }
+    package var current: TLSCredentials { state.withLock { $0.material } }
 
     /// Reads the files again, and uses them if they are new and valid.
     package func refresh() -> Change {
@@ -58,8 +58,8 @@ package final class NodeCredentials: Sendable {
             let (material, seen) = try Self.read(path)
             return state.withLock { state in
                 state.problem = nil
-                guard seen != state.seen else { return .none }
-                state.seen = seen
+                guard seen != state.fileDigest else { return .none }
+                state.fileDigest = seen
                 state.material = material
                 return .renewed
             }
@@ -81,7 +81,7 @@ package final class NodeCredentials: Sendable {
             let octets = try? CredentialFiles.octets(in: directory)
         else { return false }
         let seen = SHA256Digest.of(octets)
-        return state.withLock { $0.problem == nil && $0.seen == seen }
+        return state.withLock { $0.problem == nil && $0.fileDigest == seen }
     }
 
     /// Calls `refresh` every `interval` until the task is cancelled, and `report` after each
@@ -97,7 +97,7 @@ package final class NodeCredentials: Sendable {
         }
     }
 
-    private static func read(_ path: String) throws(OperationError) -> (Material, [UInt8]) {
+    private static func read(_ path: String) throws(OperationError) -> (TLSCredentials, [UInt8]) {
         guard let directory = try GuardedDirectory(path: path),
             let files = try CredentialFiles.read(in: directory)
         else {
@@ -115,7 +115,7 @@ package final class NodeCredentials: Sendable {
         }
         let certificate: String
         do { certificate = try files.certificate.pem } catch { throw .cryptography(error) }
-        let material = Material(
+        let material = TLSCredentials(
             certificatePEM: certificate, keyPEM: files.key.pem, trustPEM: files.bundlePEM,
             uri: uri)
         let seen = SHA256Digest.of(Array(files.nodePEM.utf8) + [0] + Array(files.bundlePEM.utf8))
@@ -123,12 +123,12 @@ package final class NodeCredentials: Sendable {
     }
 }
 
-extension NodeCredentials.Material: CustomReflectable {
+extension NodeCredentials.TLSCredentials: CustomReflectable {
     /// Hides the secret from dumps.
     package var customMirror: Mirror { Mirror(self, children: ["uri": uri]) }
 }
 
-extension NodeCredentials.Material: CustomStringConvertible {
+extension NodeCredentials.TLSCredentials: CustomStringConvertible {
     /// Names the node without revealing its private key.
     package var description: String { "credentials of \(uri)" }
 }

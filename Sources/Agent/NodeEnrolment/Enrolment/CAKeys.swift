@@ -52,8 +52,7 @@ struct CAKeys {
         return nil
     }
 
-    /// Whether `key` belongs to this CA's certificate.
-    static func isOf(_ key: String?, _ ca: ClusterDocument.CA) -> Bool {
+    static func keyMatches(_ key: String?, _ ca: ClusterDocument.CA) -> Bool {
         guard let key = key.flatMap({ try? PrivateKey(pem: $0) }),
             let certificate = try? Certificate(pem: ca.certificate),
             let publicKey = try? key.publicKey

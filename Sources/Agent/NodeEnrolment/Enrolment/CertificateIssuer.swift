@@ -17,7 +17,7 @@ package enum CertificateIssuer: Equatable, Sendable {
             self = .root
             return
         }
-        let own = "\(configuration.dataDirectory)/\(ClusterDirectory.ownFolder)"
+        let own = "\(configuration.dataDirectory)/\(ClusterDirectory.localFolder)"
         self = FileContent.exists(own) ? .agent : .otherMember
     }
 

@@ -5,26 +5,28 @@ extension ClusterAccess {
     /// Copies the token, certificates and secrets from Proxmox's file system into the data
     /// directory if they have changed, and removes those that the cluster has no longer. Returns
     /// what was done in one line; `nil` if there was nothing to do.
-    static func hand(
-        from place: ClusterDirectory, to dataDirectory: String
+    static func copyCredentials(
+        from clusterDirectory: ClusterDirectory, to dataDirectory: String
     ) throws(OperationError) -> String? {
-        guard let proxmoxRoot = place.proxmoxRoot, let shared = try place.open() else { return nil }
+        guard let proxmoxRoot = clusterDirectory.proxmoxRoot,
+            let shared = try clusterDirectory.open()
+        else { return nil }
         let token = try shared.read(tokenName, maximumOctets: maximumOctets)?.octets
         var secrets: [String: [UInt8]] = [:]
         for name in try shared.names(maximum: maximumFiles) where ClusterSecrets.isName(name) {
             secrets[name] = try shared.read(name, maximumOctets: maximumOctets)?.octets
         }
         // The file system may have been unmounted in between; then a missing file means nothing.
-        _ = try place.open()
+        _ = try clusterDirectory.open()
         let data = try DataDirectory.open(dataDirectory)
         let ca = "\(proxmoxRoot)/pve-root-ca.pem"
         let certificates = hostCertificateNames.map { "\(proxmoxRoot)/local/\($0)" }
         // The token comes last, since the agent begins to read guests once it is there.
         let copies = [
-            (caName, content([ca])), (certificateName, content(certificates)),
+            (caName, firstReadableFile([ca])), (certificateName, firstReadableFile(certificates)),
             (tokenName, token),
         ]
-        var done = try keep(secrets, in: data)
+        var done = try syncSecrets(secrets, in: data)
         for case (let name, let octets?) in copies {
             let present = try data.read(name, maximumOctets: maximumOctets)?.octets
             guard present != octets else { continue }
@@ -43,7 +45,7 @@ extension ClusterAccess {
 
     /// Replaces the copies of the secrets in the data directory. Returns the names of the files
     /// written.
-    private static func keep(
+    private static func syncSecrets(
         _ secrets: [String: [UInt8]], in data: GuardedDirectory
     ) throws(OperationError) -> [String] {
         if secrets.isEmpty, try data.subdirectory(ClusterSecrets.keptFolder) == nil { return [] }
@@ -62,8 +64,7 @@ extension ClusterAccess {
         return written
     }
 
-    /// The first of these files that can be read.
-    private static func content(_ paths: [String]) -> [UInt8]? {
+    private static func firstReadableFile(_ paths: [String]) -> [UInt8]? {
         paths.lazy.compactMap {
             try? FileContent(path: $0, maximumOctets: maximumOctets).octets
         }.first
@@ -73,11 +74,15 @@ extension ClusterAccess {
 extension EnrolmentReport {
     /// Copies the Proxmox token, certificates and secrets to the agent, and returns the report with
     /// the outcome added. A failure is only a warning, since the agent can run without them.
-    func handingAccess(from place: ClusterDirectory, to dataDirectory: String) -> EnrolmentReport {
+    func copyingProxmoxAccess(from clusterDirectory: ClusterDirectory, to dataDirectory: String)
+        -> EnrolmentReport
+    {
         var report = self
         do {
-            if let line = try ClusterAccess.hand(from: place, to: dataDirectory) {
-                report.done.append(line)
+            if let line = try ClusterAccess.copyCredentials(
+                from: clusterDirectory, to: dataDirectory)
+            {
+                report.actions.append(line)
             }
         } catch {
             report.warnings.append("the agent was not given access to Proxmox: \(error)")

@@ -21,15 +21,15 @@ package struct ClusterDirectory: Equatable, Sendable {
 
     /// The folder of the data directory in which a node outside Proxmox keeps a cluster that it
     /// founded, or whose CA was handed to it.
-    package static let ownFolder = "cluster"
+    package static let localFolder = "cluster"
 
     /// The cluster directory that a node keeps inside its own data directory.
-    package static func own(in data: GuardedDirectory) throws(OperationError) -> Self {
-        ClusterDirectory(path: "\(data.path)/\(ownFolder)", owner: try data.ownership().owner)
+    package static func local(in data: GuardedDirectory) throws(OperationError) -> Self {
+        ClusterDirectory(path: "\(data.path)/\(localFolder)", owner: try data.ownership().owner)
     }
 
     /// Whether the directory is inside this node's data directory rather than shared.
-    package var isOwn: Bool { owner != nil }
+    package var isLocal: Bool { owner != nil }
 
     /// The cluster's directory; `nil` if there is none, so that the node founds a cluster in its
     /// data directory or joins one by token.
@@ -60,7 +60,7 @@ package struct ClusterDirectory: Equatable, Sendable {
     package func manner(step: @escaping Step) -> GuardedDirectory.Manner {
         var manner = GuardedDirectory.Manner()
         manner.isReplicated = proxmoxRoot != nil
-        manner.followsLink = !isOwn
+        manner.followsLink = !isLocal
         manner.owner = geteuid() == 0 ? owner : nil
         manner.step = step
         return manner
@@ -79,7 +79,7 @@ package struct ClusterDirectory: Equatable, Sendable {
         guard let directory = try GuardedDirectory(path: path, manner: manner { _ in }) else {
             return nil
         }
-        try check(directory)
+        try checkPermissions(directory)
         return directory
     }
 
@@ -88,7 +88,7 @@ package struct ClusterDirectory: Equatable, Sendable {
         try checkMount()
         try makePrivateFolder(step: step)
         let directory = try GuardedDirectory.make(path: path, manner: manner(step: step))
-        try check(directory)
+        try checkPermissions(directory)
         return directory
     }
 
@@ -118,7 +118,7 @@ package struct ClusterDirectory: Equatable, Sendable {
 
     /// Refuses a directory that others can write to, since they could make certificates for any
     /// name.
-    private func check(_ directory: GuardedDirectory) throws(OperationError) {
+    private func checkPermissions(_ directory: GuardedDirectory) throws(OperationError) {
         guard proxmoxRoot == nil else { return }
         let ownership = try directory.ownership()
         guard ownership.mode & 0o022 == 0 else {

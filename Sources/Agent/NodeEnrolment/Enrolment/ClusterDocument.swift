@@ -8,14 +8,14 @@ package import OpenSSL
 package struct ClusterDocument: Equatable, Sendable {
     /// What a CA is used for. The first CA of a cluster is `issuing` from its start.
     ///
-    ///     coming ──> issuing ──> leaving ──> gone
+    ///     next ──> issuing ──> retiring ──> removed
     package enum CAState: String, Codable, Equatable, Sendable {
         /// Trusted; it issues certificates once every node trusts it.
-        case coming
+        case next = "coming"
         /// Issues all certificates.
         case issuing
         /// Trusted until the certificates that it issued have expired.
-        case leaving
+        case retiring = "leaving"
     }
 
     /// A CA of the cluster.
@@ -25,12 +25,12 @@ package struct ClusterDocument: Equatable, Sendable {
         package let fingerprint: CertificateFingerprint
         /// The CA's stage in a rotation.
         package internal(set) var state: CAState
-        /// For a leaving CA: when the last of its certificates expires, in seconds since 1970.
+        /// For a retiring CA: when the last of its certificates expires, in seconds since 1970.
         package internal(set) var untilSeconds: Int64?
 
-        /// Whether the CA is leaving, and all its certificates have expired.
-        func isGone(atSeconds now: Int64) -> Bool {
-            state == .leaving && untilSeconds.map { $0 < now } ?? false
+        /// Whether the CA is retiring, and all its certificates have expired.
+        func isRetired(atSeconds now: Int64) -> Bool {
+            state == .retiring && untilSeconds.map { $0 < now } ?? false
         }
     }
 
@@ -85,7 +85,7 @@ package struct ClusterDocument: Equatable, Sendable {
     }
 
     /// The next CA during a rotation, trusted but not issuing yet.
-    package var coming: CA? { authorities.first { $0.state == .coming } }
+    package var nextCA: CA? { authorities.first { $0.state == .next } }
 
     /// The certificates of all CAs, in PEM form.
     package var bundle: String { authorities.map(\.certificate).joined() }
@@ -106,29 +106,29 @@ package struct ClusterDocument: Equatable, Sendable {
 
 extension ClusterDocument {
     /// Adds a second CA, which is trusted from now on.
-    mutating func announce(_ certificate: Certificate) throws(OpenSSLError) {
-        precondition(coming == nil, "two new CAs would be added at the same time")
-        authorities.append(try Self.entry(certificate, .coming))
+    mutating func addNextCA(_ certificate: Certificate) throws(OpenSSLError) {
+        precondition(nextCA == nil, "two new CAs would be added at the same time")
+        authorities.append(try Self.entry(certificate, .next))
     }
 
-    /// Makes the coming CA the issuing one. `untilSeconds` is when the last certificate of the
+    /// Makes the next CA the issuing one. `untilSeconds` is when the last certificate of the
     /// former one will have expired.
-    package mutating func promote(untilSeconds: Int64) {
-        guard let coming else { preconditionFailure("there is no new CA") }
+    package mutating func promoteNextCA(untilSeconds: Int64) {
+        guard let nextCA else { preconditionFailure("there is no new CA") }
         for index in authorities.indices where authorities[index].state == .issuing {
-            authorities[index].state = .leaving
+            authorities[index].state = .retiring
             authorities[index].untilSeconds = untilSeconds
         }
         for index in authorities.indices
-        where authorities[index].fingerprint == coming.fingerprint {
+        where authorities[index].fingerprint == nextCA.fingerprint {
             authorities[index].state = .issuing
         }
         authorities.sort { $0.state == .issuing && $1.state != .issuing }
     }
 
-    /// Removes leaving CAs whose certificates have all expired.
+    /// Removes retiring CAs whose certificates have all expired.
     mutating func dropExpired(nowSeconds: Int64) {
-        authorities.removeAll { $0.isGone(atSeconds: nowSeconds) }
+        authorities.removeAll { $0.isRetired(atSeconds: nowSeconds) }
     }
 }
 
@@ -151,10 +151,10 @@ extension ClusterDocument: VersionedDocument {
         case createdSeconds = "created"
     }
 
-    var objection: String? {
+    var validationError: String? {
         let states = authorities.map(\.state)
         guard states.filter({ $0 == .issuing }).count == 1, states.first == .issuing,
-            states.filter({ $0 == .coming }).count <= 1,
+            states.filter({ $0 == .next }).count <= 1,
             states.count <= Self.maximumCAs
         else { return "it must list exactly one issuing CA, and at most one new CA" }
         for ca in authorities {

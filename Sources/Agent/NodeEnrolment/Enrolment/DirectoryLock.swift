@@ -11,14 +11,12 @@ package import GuardedFiles
 package struct DirectoryLock: Sendable {
     /// The time limits of a lock.
     package struct Timing: Sendable {
-        /// How long to wait for another holder.
-        package var wait = Duration.seconds(60)
-        /// The pause between two attempts.
-        package var pause = Duration.milliseconds(200)
+        package var acquireTimeout = Duration.seconds(60)
+        package var retryInterval = Duration.milliseconds(200)
         /// The age at which a lock's holder counts as dead; Proxmox's file system has its own.
         package var staleSeconds = 120
         /// How long a holder may continue to write: well below `staleSeconds`.
-        package var hold = Duration.seconds(60)
+        package var maximumHoldTime = Duration.seconds(60)
 
         package init() {}
     }
@@ -26,16 +24,16 @@ package struct DirectoryLock: Sendable {
     private static let holderName = "lock-holder"
     private static let maximumHolderOctets = 512
 
-    private let place: ClusterDirectory
+    private let clusterDirectory: ClusterDirectory
     private let timing: Timing
     private let step: ClusterDirectory.Step
 
     /// Prepares the lock without acquiring it. `step` is called before every change.
     package init(
-        on place: ClusterDirectory, timing: Timing = Timing(),
+        on clusterDirectory: ClusterDirectory, timing: Timing = Timing(),
         step: @escaping ClusterDirectory.Step = { _ throws(OperationError) in }
     ) {
-        self.place = place
+        self.clusterDirectory = clusterDirectory
         self.timing = timing
         self.step = step
     }
@@ -48,18 +46,18 @@ package struct DirectoryLock: Sendable {
         holder: String,
         _ body: (GuardedDirectory) async throws(OperationError) -> Result
     ) async throws(OperationError) -> Result {
-        try place.checkQuorum()
+        try clusterDirectory.checkQuorum()
         // Outside Proxmox, the lock is inside the directory, which has to exist first.
-        _ = try place.make(step: step)
-        if let root = place.proxmoxRoot {
+        _ = try clusterDirectory.make(step: step)
+        if let root = clusterDirectory.proxmoxRoot {
             _ = try GuardedDirectory.make(
-                path: "\(root)/priv/lock", manner: place.manner(step: step))
+                path: "\(root)/priv/lock", manner: clusterDirectory.manner(step: step))
         }
         let held = try await acquire()
-        let deadline = ContinuousClock.now + timing.hold
+        let deadline = ContinuousClock.now + timing.maximumHoldTime
         let step = step
-        let path = place.path
-        let directory = try place.make { (what) throws(OperationError) in
+        let path = clusterDirectory.path
+        let directory = try clusterDirectory.make { (what) throws(OperationError) in
             try step(what)
             guard ContinuousClock.now < deadline else {
                 throw .unwritable(path: path, reason: "the lock was held for too long")
@@ -80,20 +78,20 @@ package struct DirectoryLock: Sendable {
     // MARK: Taking the lock
 
     private func acquire() async throws(OperationError) -> UInt64 {
-        let path = place.lockPath
+        let path = clusterDirectory.lockPath
         let start = ContinuousClock.now
         while true {
             try step("taking \(path)")
-            if mkdir(path, 0o700) == 0 { return try identity() }
+            if mkdir(path, 0o700) == 0 { return try lockInode() }
             guard errno == EEXIST else { throw OperationError("create", path) }
-            guard ContinuousClock.now < start + timing.wait else {
+            guard ContinuousClock.now < start + timing.acquireTimeout else {
                 throw .locked(
                     path: path, holder: try holder(),
-                    waitedSeconds: Int(timing.wait.components.seconds))
+                    waitedSeconds: Int(timing.acquireTimeout.components.seconds))
             }
-            try breakStale()
+            try removeIfStale()
             do {
-                try await Task.sleep(for: timing.pause)
+                try await Task.sleep(for: timing.retryInterval)
             } catch {
                 throw .refused(reason: "interrupted", remedy: "run it again")
             }
@@ -101,7 +99,7 @@ package struct DirectoryLock: Sendable {
     }
 
     private func holder() throws(OperationError) -> String {
-        let directory = try place.open()
+        let directory = try clusterDirectory.open()
         let content = try directory?.read(
             Self.holderName, maximumOctets: Self.maximumHolderOctets)
         let text = content.map { String(decoding: $0.octets, as: UTF8.self) } ?? ""
@@ -110,21 +108,21 @@ package struct DirectoryLock: Sendable {
     }
 
     /// The inode of the lock, which distinguishes it from the next one.
-    private func identity() throws(OperationError) -> UInt64 {
+    private func lockInode() throws(OperationError) -> UInt64 {
         var status = pipam_file_status()
-        guard pipam_status_of_name(place.lockPath, &status) == 0 else {
-            throw OperationError("read", place.lockPath)
+        guard pipam_status_of_name(clusterDirectory.lockPath, &status) == 0 else {
+            throw OperationError("read", clusterDirectory.lockPath)
         }
         return status.inode
     }
 
     // MARK: Releasing the lock
 
-    private func breakStale() throws(OperationError) {
-        if place.proxmoxRoot != nil {
+    private func removeIfStale() throws(OperationError) {
+        if clusterDirectory.proxmoxRoot != nil {
             // The file system compares its own clocks, and removes the lock if it has expired.
             let asked = [timeval(), timeval()]
-            utimes(place.lockPath, asked)
+            utimes(clusterDirectory.lockPath, asked)
             return
         }
         var now = timespec()
@@ -137,14 +135,14 @@ package struct DirectoryLock: Sendable {
         _ held: UInt64, _ directory: GuardedDirectory
     ) throws(OperationError) {
         try directory.remove(Self.holderName)
-        if place.proxmoxRoot != nil {
-            try step("giving back \(place.lockPath)")
-            guard rmdir(place.lockPath) == 0 || errno == ENOENT else {
-                throw OperationError("remove", place.lockPath)
+        if clusterDirectory.proxmoxRoot != nil {
+            try step("giving back \(clusterDirectory.lockPath)")
+            guard rmdir(clusterDirectory.lockPath) == 0 || errno == ENOENT else {
+                throw OperationError("remove", clusterDirectory.lockPath)
             }
             return
         }
-        try step("giving back \(place.lockPath)")
+        try step("giving back \(clusterDirectory.lockPath)")
         try remove { $0.inode == held }
     }
 
@@ -152,16 +150,18 @@ package struct DirectoryLock: Sendable {
     /// kernel is held meanwhile: if two processes find an expired lock, the second must not remove
     /// one that a third has made since.
     private func remove(where isMeant: (pipam_file_status) -> Bool) throws(OperationError) {
-        let guarded = open(place.path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard guarded >= 0 else { throw OperationError("open", place.path) }
+        let guarded = open(clusterDirectory.path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+        guard guarded >= 0 else { throw OperationError("open", clusterDirectory.path) }
         defer { close(guarded) }
         while flock(guarded, LOCK_EX) != 0 {
-            guard errno == EINTR else { throw OperationError("lock", place.path) }
+            guard errno == EINTR else { throw OperationError("lock", clusterDirectory.path) }
         }
         var status = pipam_file_status()
-        guard pipam_status_of_name(place.lockPath, &status) == 0, isMeant(status) else { return }
-        guard rmdir(place.lockPath) == 0 || errno == ENOENT else {
-            throw OperationError("remove", place.lockPath)
+        guard pipam_status_of_name(clusterDirectory.lockPath, &status) == 0, isMeant(status) else {
+            return
+        }
+        guard rmdir(clusterDirectory.lockPath) == 0 || errno == ENOENT else {
+            throw OperationError("remove", clusterDirectory.lockPath)
         }
     }
 }

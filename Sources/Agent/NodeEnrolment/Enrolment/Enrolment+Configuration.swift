@@ -13,11 +13,11 @@ extension Enrolment {
         /// Found a cluster in the data directory, on a host that shares no directory.
         package var foundsCluster = false
         /// Do nothing on a host that shares no directory: its agent enrols itself.
-        package var needsShared = false
+        package var needsSharedDirectory = false
         /// Begin to replace the CA.
         package var rotatesCA = false
         /// The UUID of a node that is gone for good.
-        package var forgotten: String?
+        package var nodeToForget: String?
 
         package init() {}
     }
@@ -33,7 +33,7 @@ extension Enrolment {
             path: path, environment: environment, for: .enrolment)
         loaded.warnings.forEach { warn("\($0)") }
         let directory = loaded.configuration.cluster.directory
-        if options.needsShared, ClusterDirectory.configured(directory) == nil {
+        if options.needsSharedDirectory, ClusterDirectory.configured(directory) == nil {
             return EnrolmentReport()
         }
         return try await run(
@@ -51,15 +51,15 @@ extension Enrolment {
             let journal = try ResetJournal.read(in: present)
         else { return try await enrol(configuration, options, nil, nowSeconds, proxmoxRoot) }
         let data = try DataDirectory.open(configuration.dataDirectory)
-        if !journal.isRenewed(data) { try FormerCluster.requireNoAgent(on: data) }
-        try journal.renew(data)
+        if !journal.hasReplacedNode(data) { try FormerCluster.requireNoAgent(on: data) }
+        try journal.replaceNode(data)
         var options = options
         if ClusterDirectory.configured(configuration.cluster.directory, proxmoxRoot: proxmoxRoot)
             == nil
         {
             options.foundsCluster = options.foundsCluster || journal.cause == .founding
             guard options.foundsCluster else {
-                try journal.end(in: data)
+                try journal.finish(in: data)
                 return EnrolmentReport()
             }
         }
@@ -71,32 +71,37 @@ extension Enrolment {
         _ configuration: Configuration, _ options: Options, _ unfinished: ResetJournal?,
         _ nowSeconds: Int64, _ proxmoxRoot: String
     ) async throws -> EnrolmentReport {
-        let place = try place(configuration, options: options, proxmoxRoot: proxmoxRoot)
+        let clusterDirectory = try clusterDirectory(
+            configuration, options: options, proxmoxRoot: proxmoxRoot)
         let members: ProxmoxFileSystem.Members?
         do {
-            members = try place.proxmoxMembers()
+            members = try clusterDirectory.proxmoxMembers()
         } catch {
             guard error.isTransient else { throw error }
             // While Proxmox's file system is not mounted, nothing can be done, but the agent may
             // have all that it needs.
-            let request = try request(configuration, place, nil, nowSeconds: nowSeconds)
-            return try Enrolment(request.with(options)).putOff(error)
+            let request = try request(configuration, clusterDirectory, nil, nowSeconds: nowSeconds)
+            return try Enrolment(request.with(options)).postponeIfTransient(error)
         }
-        let request = try request(configuration, place, members, nowSeconds: nowSeconds)
+        let request = try request(configuration, clusterDirectory, members, nowSeconds: nowSeconds)
             .with(options)
         var journal = unfinished
-        try await journal?.endCluster(for: request)
-        let change = try ClusterChange(request)
+        try await journal?.archiveCluster(for: request)
+        let change = try ClusterMismatch(request)
         if let change {
-            if change.isRefused { return try Enrolment(request).goOn(despite: change.refusal) }
-            if options.isDryRun { return EnrolmentReport(done: [change.description]) }
-            journal = try change.putAside()
+            if change.staysInLocalCluster {
+                return try Enrolment(request).continueWithCurrentCertificate(
+                    despite: change.refusal)
+            }
+            if options.isDryRun { return EnrolmentReport(actions: [change.description]) }
+            journal = try change.archiveLocalState()
         }
         var report = try await Enrolment(request).run()
-        if let change { report.done.insert(change.description, at: 0) }
-        try journal?.end(in: DataDirectory.open(configuration.dataDirectory))
+        if let change { report.actions.insert(change.description, at: 0) }
+        try journal?.finish(in: DataDirectory.open(configuration.dataDirectory))
         return options.isDryRun
-            ? report : report.handingAccess(from: place, to: configuration.dataDirectory)
+            ? report
+            : report.copyingProxmoxAccess(from: clusterDirectory, to: configuration.dataDirectory)
     }
 
     /// Founds a cluster on a host that shares no directory with others and has joined none, so that
@@ -104,23 +109,23 @@ extension Enrolment {
     /// on hosts that root has to enrol, or that have joined by token.
     ///
     /// The agent calls it at its start and once a day.
-    package static func ensure(
+    package static func enrolStandaloneHost(
         _ configuration: Configuration, nowSeconds: Int64,
         step: @escaping ClusterDirectory.Step = { _ throws(OperationError) in }
     ) async throws -> EnrolmentReport? {
         let data = try DataDirectory.open(configuration.dataDirectory, step: step)
         let journal = try ResetJournal.read(in: data)
-        try journal?.renew(data)
+        try journal?.replaceNode(data)
         guard ClusterDirectory.configured(configuration.cluster.directory) == nil else {
             return nil
         }
-        let own = "\(data.path)/\(ClusterDirectory.ownFolder)/\(ClusterDocument.fileName)"
+        let own = "\(data.path)/\(ClusterDirectory.localFolder)/\(ClusterDocument.fileName)"
         let hasOwn = FileContent.exists(own)
         let identity = try NodeIdentity.read(in: data)
         let isNew = identity?.cluster == nil
         let joins = configuration.cluster.directory == .none || identity?.predecessor != nil
         guard hasOwn || (isNew && !joins) || journal?.cause == .founding else {
-            try journal?.end(in: data)
+            try journal?.finish(in: data)
             return nil
         }
         var options = Options()
@@ -128,7 +133,7 @@ extension Enrolment {
         var request = try request(configuration, options: options, nowSeconds: nowSeconds)
         request.step = step
         let report = try await Enrolment(request).run()
-        try journal?.end(in: data)
+        try journal?.finish(in: data)
         return report
     }
 
@@ -136,15 +141,16 @@ extension Enrolment {
     package static func request(
         _ configuration: Configuration, options: Options, nowSeconds: Int64
     ) throws -> EnrolmentRequest {
-        let place = try place(configuration, options: options)
+        let clusterDirectory = try clusterDirectory(configuration, options: options)
         return try request(
-            configuration, place, try place.proxmoxMembers(), nowSeconds: nowSeconds)
+            configuration, clusterDirectory, try clusterDirectory.proxmoxMembers(),
+            nowSeconds: nowSeconds)
     }
 
     /// Builds this host's enrolment request, and checks its node name. `members` is this host's
     /// place in the Proxmox cluster; `nil` outside Proxmox, or while it cannot be read.
     private static func request(
-        _ configuration: Configuration, _ place: ClusterDirectory,
+        _ configuration: Configuration, _ clusterDirectory: ClusterDirectory,
         _ members: ProxmoxFileSystem.Members?, nowSeconds: Int64
     ) throws -> EnrolmentRequest {
         let cluster = configuration.cluster
@@ -162,37 +168,38 @@ extension Enrolment {
                 remedy: "set cluster.node = \"\(proxmox)\" in the configuration")
         }
         var request = EnrolmentRequest(
-            place: place, dataDirectory: configuration.dataDirectory, name: node,
+            clusterDirectory: clusterDirectory, dataDirectory: configuration.dataDirectory,
+            name: node,
             addresses: try cluster.memberAddresses(), clusterName: members?.cluster ?? node,
             nowSeconds: nowSeconds)
         request.role = cluster.role
-        request.hosts = place.hosts
+        request.hosts = clusterDirectory.hosts
         return request
     }
 
-    private static func place(
+    private static func clusterDirectory(
         _ configuration: Configuration, options: Options,
         proxmoxRoot: String = Configuration.Cluster.proxmoxRoot
     ) throws -> ClusterDirectory {
         let configured = ClusterDirectory.configured(
             configuration.cluster.directory, proxmoxRoot: proxmoxRoot)
-        if let place = configured {
+        if let clusterDirectory = configured {
             guard !options.foundsCluster else {
                 throw OperationError.refused(
-                    reason: "the hosts of this cluster share \(place.path)",
+                    reason: "the hosts of this cluster share \(clusterDirectory.path)",
                     remedy: "run pipam enroll without --new-cluster")
             }
-            return place
+            return clusterDirectory
         }
         let data = try DataDirectory.open(configuration.dataDirectory)
-        let hasOwn = try data.subdirectory(ClusterDirectory.ownFolder) != nil
+        let hasOwn = try data.subdirectory(ClusterDirectory.localFolder) != nil
         guard hasOwn || options.foundsCluster else {
             throw OperationError.refused(
                 reason: "this host shares no directory with others",
                 remedy: "found a cluster with --new-cluster, join one with pipamctl cluster join, "
                     + "or set cluster.directory")
         }
-        return try ClusterDirectory.own(in: data)
+        return try ClusterDirectory.local(in: data)
     }
 }
 
@@ -201,13 +208,13 @@ extension EnrolmentRequest {
         var request = self
         request.isDryRun = options.isDryRun
         request.rotatesCA = options.rotatesCA
-        guard let text = options.forgotten else { return request }
+        guard let text = options.nodeToForget else { return request }
         guard let node = NodeID(text) else {
             throw OperationError.refused(
                 reason: "\"\(text)\" is not a node",
                 remedy: "give the UUID that pipamctl cluster members shows")
         }
-        request.forgotten = node
+        request.nodeToForget = node
         return request
     }
 }
@@ -256,7 +263,8 @@ extension Enrolment {
         options.foundsCluster = CertificateIssuer(configuration) == .agent
         let request = try request(
             configuration, options: options, nowSeconds: Int64(WallClock.nowSeconds()))
-        let survey = try EnrolmentSurvey.read(request, data: nil, shared: try request.place.open())
-        return survey.document.flatMap { survey.keys.ca($0.issuer) }
+        let state = try EnrolmentState.read(
+            request, data: nil, shared: try request.clusterDirectory.open())
+        return state.document.flatMap { state.keys.ca($0.issuer) }
     }
 }

@@ -26,102 +26,108 @@ package struct Enrolment: Sendable {
         do {
             return try await runOrThrow()
         } catch {
-            return try putOff(error)
+            return try postponeIfTransient(error)
         }
     }
 
     /// The report if the agent can run although `error` prevented what is due. Throws the error if
     /// the agent cannot run, or if the operator asked for something that cannot wait.
-    func putOff(_ error: OperationError) throws(OperationError) -> EnrolmentReport {
+    func postponeIfTransient(_ error: OperationError) throws(OperationError) -> EnrolmentReport {
         guard error.isTransient || error.isAboutRoom || error.isAboutDisk else { throw error }
-        return try goOn(despite: error)
+        return try continueWithCurrentCertificate(despite: error)
     }
 
-    /// As `putOff`, for any error.
-    func goOn(despite error: OperationError) throws(OperationError) -> EnrolmentReport {
-        guard !request.isDryRun, request.forgotten == nil, !request.rotatesCA,
-            var report = usableReport()
+    /// As `postponeIfTransient`, for any error.
+    func continueWithCurrentCertificate(despite error: OperationError) throws(OperationError)
+        -> EnrolmentReport
+    {
+        guard !request.isDryRun, request.nodeToForget == nil, !request.rotatesCA,
+            var report = reportIfAgentCanRun()
         else { throw error }
-        report.obstacle = error
+        report.postponedBy = error
         report.warnings.append(
             "\(error), trying again later: this node runs with its current certificate")
         return report
     }
 
     private func runOrThrow() async throws(OperationError) -> EnrolmentReport {
-        let survey = try survey()
-        let steps = try EnrolmentPlan(survey, request).steps()
-        let isLeftAlone = isLeftAlone(survey)
+        let state = try readState()
+        let steps = try EnrolmentPlan(state, request).steps()
+        let mustBootstrapAgain = mustBootstrapAgain(state)
         var report = EnrolmentReport()
-        if request.isDryRun || (steps.isEmpty && !isLeftAlone) {
-            let work = EnrolmentWork(request: request, survey: survey)
-            report.done = steps.map(work.describe) + (isLeftAlone ? [Self.refounding] : [])
-            finish(&report, survey)
+        if request.isDryRun || (steps.isEmpty && !mustBootstrapAgain) {
+            let work = EnrolmentExecutor(request: request, state: state)
+            report.actions =
+                steps.map(work.describe)
+                + (mustBootstrapAgain ? [Self.newBootstrapNodeMessage] : [])
+            finish(&report, state)
             return report
         }
         let data = try DataDirectory.open(request.dataDirectory, step: request.step)
-        let lock = DirectoryLock(on: request.place, timing: request.timing, step: request.step)
+        let lock = DirectoryLock(
+            on: request.clusterDirectory, timing: request.timing, step: request.step)
         let holder = "\(request.name), process \(getpid())"
         return try await lock.withLock(holder: holder) {
             (shared) throws(OperationError) -> EnrolmentReport in
-            try work(data, shared)
+            try performSteps(data, shared)
         }
     }
 
     /// Performs the due steps one at a time, reading both directories again after each. The caller
     /// holds the lock.
-    private func work(
+    private func performSteps(
         _ data: GuardedDirectory, _ shared: GuardedDirectory
     ) throws(OperationError) -> EnrolmentReport {
         var report = EnrolmentReport()
         var request = request
         for _ in 0..<Self.maximumSteps {
-            let survey = try EnrolmentSurvey.read(request, data: data, shared: shared)
-            if let identity = survey.identity, isLeftAlone(survey) {
-                try found(anewBy: identity.node, survey, shared)
-                report.done.append(Self.refounding)
+            let state = try EnrolmentState.read(request, data: data, shared: shared)
+            if let identity = state.identity, mustBootstrapAgain(state) {
+                try makeBootstrapNode(identity.node, state, shared)
+                report.actions.append(Self.newBootstrapNodeMessage)
                 continue
             }
-            guard let step = try EnrolmentPlan(survey, request).steps().first else {
-                finish(&report, survey)
+            guard let step = try EnrolmentPlan(state, request).steps().first else {
+                finish(&report, state)
                 return report
             }
             // The request itself is carried out once, its consequences as often as needed.
-            if step == .announceCA { request.rotatesCA = false }
-            if case .forget = step { request.forgotten = nil }
-            let work = EnrolmentWork(request: request, survey: survey)
-            report.done.append(try work.perform(step, data: data, shared: shared))
+            if step == .createNextCA { request.rotatesCA = false }
+            if case .forget = step { request.nodeToForget = nil }
+            let work = EnrolmentExecutor(request: request, state: state)
+            report.actions.append(try work.perform(step, data: data, shared: shared))
         }
-        preconditionFailure("\(Self.maximumSteps) steps and no end: \(report.done)")
+        preconditionFailure("\(Self.maximumSteps) steps and no end: \(report.actions)")
     }
 
     // MARK: Founding the log anew
 
-    private static let refounding =
+    private static let newBootstrapNodeMessage =
         "made this host the one that founds the log: no other host is in the cluster"
 
     /// Whether this host has to found the log anew. The cluster's document names another node as
     /// the founder, and no other host is enrolled: this host lost its data directory, as after a
     /// package was purged and installed again. Nobody else has the log or could admit this host. If
     /// this node's log has entries, it continues all the same.
-    private func isLeftAlone(_ survey: EnrolmentSurvey) -> Bool {
-        guard let document = survey.document, !request.place.isOwn, survey.problems.isEmpty,
-            !survey.nodes.isEmpty, survey.identity?.predecessor == nil
+    private func mustBootstrapAgain(_ state: EnrolmentState) -> Bool {
+        guard let document = state.document, !request.clusterDirectory.isLocal,
+            state.problems.isEmpty,
+            !state.nodes.isEmpty, state.identity?.predecessor == nil
         else { return false }
-        return document.bootstrapNode != survey.identity?.node
-            && survey.nodes.allSatisfy { $0.name == request.name }
+        return document.bootstrapNode != state.identity?.node
+            && state.nodes.allSatisfy { $0.name == request.name }
     }
 
     /// Makes `node` the one that bootstraps the Raft log, and removes all other published nodes.
     /// The cluster keeps its ID, so that its records at providers are still its own.
-    private func found(
-        anewBy node: NodeID, _ survey: EnrolmentSurvey, _ shared: GuardedDirectory
+    private func makeBootstrapNode(
+        _ node: NodeID, _ state: EnrolmentState, _ shared: GuardedDirectory
     ) throws(OperationError) {
-        guard var document = survey.document else { return }
+        guard var document = state.document else { return }
         document.bootstrapNode = node
         try shared.replace(ClusterDocument.fileName, with: document.octets)
         let folder = try shared.makeSubdirectory(PublishedNode.folder)
-        for former in survey.nodes where former.node != node {
+        for former in state.nodes where former.node != node {
             try folder.remove(PublishedNode.fileName(of: former.node))
         }
     }
@@ -129,33 +135,33 @@ package struct Enrolment: Sendable {
     // MARK: Reading
 
     /// Reads the enrolment files of the data directory and of the cluster's directory.
-    private func survey() throws(OperationError) -> EnrolmentSurvey {
+    private func readState() throws(OperationError) -> EnrolmentState {
         let data = try GuardedDirectory(path: request.dataDirectory)
-        let shared = try request.place.open()
-        let survey = try EnrolmentSurvey.read(request, data: data, shared: shared)
+        let shared = try request.clusterDirectory.open()
+        let state = try EnrolmentState.read(request, data: data, shared: shared)
         // A file system that was unmounted meanwhile looks like a lost cluster.
-        if survey.document == nil { _ = try request.place.open() }
-        return survey
+        if state.document == nil { _ = try request.clusterDirectory.open() }
+        return state
     }
 
     /// The report if the agent could run with what it has now; `nil` if it could not.
-    private func usableReport() -> EnrolmentReport? {
+    private func reportIfAgentCanRun() -> EnrolmentReport? {
         guard let data = try? GuardedDirectory(path: request.dataDirectory),
-            let survey = try? EnrolmentSurvey.read(request, data: data, shared: nil),
-            survey.isUsable(nowSeconds: request.nowSeconds)
+            let state = try? EnrolmentState.read(request, data: data, shared: nil),
+            state.isUsable(nowSeconds: request.nowSeconds)
         else { return nil }
-        return EnrolmentReport(identity: survey.identity, view: survey.view)
+        return EnrolmentReport(identity: state.identity, view: state.view)
     }
 
     /// Completes the report with the node's identity, its view of the cluster, and warnings.
-    private func finish(_ report: inout EnrolmentReport, _ survey: EnrolmentSurvey) {
-        report.identity = survey.identity
-        report.view = survey.view
-        report.warnings += survey.problems
-        guard let document = survey.document else { return }
-        let plan = EnrolmentPlan(survey, request)
-        if let coming = document.coming {
-            let waiting = plan.waiting(for: coming.fingerprint).map(\.name)
+    private func finish(_ report: inout EnrolmentReport, _ state: EnrolmentState) {
+        report.identity = state.identity
+        report.view = state.view
+        report.warnings += state.problems
+        guard let document = state.document else { return }
+        let plan = EnrolmentPlan(state, request)
+        if let nextCA = document.nextCA {
+            let waiting = plan.nodesNotTrusting(nextCA.fingerprint).map(\.name)
             report.warnings.append(
                 waiting.isEmpty
                     ? """
@@ -171,10 +177,10 @@ package struct Enrolment: Sendable {
             report.warnings.append(
                 "the cluster's CA expires within a year; run pipam enroll --rotate-ca")
         }
-        let namesakes = survey.nodes.filter {
-            $0.name == request.name && $0.node != survey.identity?.node
+        let nodesWithSameName = state.nodes.filter {
+            $0.name == request.name && $0.node != state.identity?.node
         }
-        for node in namesakes {
+        for node in nodesWithSameName {
             report.warnings.append(
                 """
                 \(node.name) was enrolled before as \(node.node); if that one is gone, run \

@@ -11,14 +11,14 @@ enum EnrolmentStep: Equatable {
     case forget(NodeID)
     case foundCluster
     /// Moves a promoted CA's key into place, or removes a next key that has no certificate.
-    case tidyKeys
+    case cleanUpCAKeys
     /// Creates the next CA of a rotation, which is trusted but does not issue yet.
-    case announceCA
+    case createNextCA
     case promoteCA
-    case dropCAs
+    case removeRetiredCAs
     /// Writes the CA certificates to the cluster's directory.
     case writeBundle
-    case enterCluster
+    case recordClusterID
     /// Copies the CA certificates to this node's data directory.
     case copyBundle
     case issueCertificate(reason: String)
@@ -32,53 +32,54 @@ enum EnrolmentStep: Equatable {
 
 /// Decides which enrolment steps are due, from the files read, the request and the time alone.
 struct EnrolmentPlan {
-    private let survey: EnrolmentSurvey
+    private let state: EnrolmentState
     private let request: EnrolmentRequest
 
-    init(_ survey: EnrolmentSurvey, _ request: EnrolmentRequest) {
-        self.survey = survey
+    init(_ state: EnrolmentState, _ request: EnrolmentRequest) {
+        self.state = state
         self.request = request
     }
 
     /// The steps that are due now, in order; empty if none is. Only the first one is done, then
     /// everything is read again.
     package func steps() throws(OperationError) -> [EnrolmentStep] {
-        try checkPlace()
+        try checkMayFoundCluster()
         var steps: [EnrolmentStep] = []
-        if survey.identity == nil { steps.append(.createIdentity) }
-        guard let document = survey.document else {
+        if state.identity == nil { steps.append(.createIdentity) }
+        guard let document = state.document else {
             return steps + [
-                .foundCluster, .writeBundle, .enterCluster, .copyBundle,
+                .foundCluster, .writeBundle, .recordClusterID, .copyBundle,
                 .issueCertificate(reason: "there was none"), .publish, .copyView,
             ]
         }
         try checkIdentity(document)
-        if let forgotten = request.forgotten, survey.nodes.contains(where: { $0.node == forgotten })
+        if let forgotten = request.nodeToForget,
+            state.nodes.contains(where: { $0.node == forgotten })
         {
             steps.append(.forget(forgotten))
         }
-        steps += departed.map(EnrolmentStep.forget)
+        steps += removedNodes.map(EnrolmentStep.forget)
         let changes = try caSteps(document)
         steps += changes
-        if survey.sharedBundle != document.bundle || !changes.isEmpty {
+        if state.sharedBundle != document.bundle || !changes.isEmpty {
             steps.append(.writeBundle)
         }
-        if survey.identity?.cluster == nil { steps.append(.enterCluster) }
-        if survey.ownBundle != document.bundle || !changes.isEmpty { steps.append(.copyBundle) }
-        if let reason = certificateReason(document) {
+        if state.identity?.cluster == nil { steps.append(.recordClusterID) }
+        if state.localBundle != document.bundle || !changes.isEmpty { steps.append(.copyBundle) }
+        if let reason = reasonForNewCertificate(document) {
             steps.append(.issueCertificate(reason: reason))
         }
         if !steps.isEmpty || !isPublished(document) { steps.append(.publish) }
-        steps += survey.requests.map(EnrolmentStep.sign)
-        if !steps.isEmpty || survey.view != view(document) { steps.append(.copyView) }
+        steps += state.signingRequestFiles.map(EnrolmentStep.sign)
+        if !steps.isEmpty || state.view != view(document) { steps.append(.copyView) }
         return steps
     }
 
     /// The enrolled nodes that the cluster has removed, and whose host is this one or has left
     /// Proxmox. Any other may have been recovered meanwhile, and have the log.
-    private var departed: [NodeID] {
-        survey.nodes.filter { node in
-            survey.formerMembers.contains(node.node) && node.node != survey.identity?.node
+    private var removedNodes: [NodeID] {
+        state.nodes.filter { node in
+            state.formerMembers.contains(node.node) && node.node != state.identity?.node
                 && (node.name == request.name || request.hosts?.lacks(node.name) == true)
         }.map(\.node)
     }
@@ -87,20 +88,20 @@ struct EnrolmentPlan {
 
     /// Throws if `cluster.json` is missing but no new cluster may be founded: there are traces of
     /// an old one, or the request needs an existing one.
-    private func checkPlace() throws(OperationError) {
-        guard survey.document == nil else { return }
-        let path = "\(request.place.path)/\(ClusterDocument.fileName)"
-        if let cluster = survey.identity?.cluster {
+    private func checkMayFoundCluster() throws(OperationError) {
+        guard state.document == nil else { return }
+        let path = "\(request.clusterDirectory.path)/\(ClusterDocument.fileName)"
+        if let cluster = state.identity?.cluster {
             throw .damaged(
                 path: path, reason: "missing, and this node belongs to the cluster \(cluster)",
                 remedy: ClusterDocument.remedy)
         }
-        guard survey.nodes.isEmpty, survey.problems.isEmpty, survey.sharedBundle == nil else {
+        guard state.nodes.isEmpty, state.problems.isEmpty, state.sharedBundle == nil else {
             throw .damaged(
                 path: path, reason: "missing, and there are traces of a cluster beside it",
                 remedy: ClusterDocument.remedy)
         }
-        guard !request.rotatesCA, request.forgotten == nil else {
+        guard !request.rotatesCA, request.nodeToForget == nil else {
             throw .refused(
                 reason: "there is no cluster yet", remedy: "run pipam enroll without options first")
         }
@@ -109,16 +110,16 @@ struct EnrolmentPlan {
     /// Refuses a copied data directory, which would give two hosts one identity. A node whose
     /// replica number has changed is no copy: a recovery gave it a new one.
     private func checkIdentity(_ document: ClusterDocument) throws(OperationError) {
-        guard let identity = survey.identity else { return }
+        guard let identity = state.identity else { return }
         if let own = identity.cluster, own != document.cluster {
-            throw NodeIdentity.foreign(own, document.cluster, request.dataDirectory)
+            throw NodeIdentity.wrongClusterError(own, document.cluster, request.dataDirectory)
         }
         // Whoever forgets the former name says that this is no copy. A lone host has no other one
         // where that could be done.
         let isRenamed =
-            request.forgotten == identity.node
-            && survey.nodes.contains { $0.node == identity.node && $0.name != request.name }
-        for other in survey.nodes where !isRenamed || other.node != identity.node {
+            request.nodeToForget == identity.node
+            && state.nodes.contains { $0.node == identity.node && $0.name != request.name }
+        for other in state.nodes where !isRenamed || other.node != identity.node {
             let isSelf = other.node == identity.node
             guard isSelf ? other.name == request.name : other.replica != identity.replica else {
                 throw .refused(
@@ -129,7 +130,7 @@ struct EnrolmentPlan {
                         + "if the host was renamed, run pipam enroll --forget \(other.node)")
             }
         }
-        if request.forgotten == identity.node, !isRenamed {
+        if request.nodeToForget == identity.node, !isRenamed {
             throw .refused(
                 reason: "\(identity.node) is this node itself",
                 remedy: "run it on another host, or have this one leave the cluster")
@@ -142,48 +143,51 @@ struct EnrolmentPlan {
         _ document: ClusterDocument
     ) throws(OperationError) -> [EnrolmentStep] {
         var steps: [EnrolmentStep] = []
-        if document.authorities.contains(where: isGone) { steps.append(.dropCAs) }
+        if document.authorities.contains(where: isRetired) { steps.append(.removeRetiredCAs) }
         let isSwapped =
-            CAKeys.isOf(survey.keys.next, document.issuer)
-            && !CAKeys.isOf(survey.keys.current, document.issuer)
-        if isSwapped || (survey.keys.next != nil && document.coming == nil) {
-            steps.append(.tidyKeys)
+            CAKeys.keyMatches(state.keys.next, document.issuer)
+            && !CAKeys.keyMatches(state.keys.current, document.issuer)
+        if isSwapped || (state.keys.next != nil && document.nextCA == nil) {
+            steps.append(.cleanUpCAKeys)
         }
-        if document.coming != nil {
+        if document.nextCA != nil {
             if mayPromote(document) { steps.append(.promoteCA) }
             return steps
         }
         guard request.rotatesCA else { return steps }
-        guard !request.place.isOwn || survey.nodes.allSatisfy({ $0.node == survey.identity?.node })
+        guard
+            !request.clusterDirectory.isLocal
+                || state.nodes.allSatisfy({ $0.node == state.identity?.node })
         else {
             throw .refused(
                 reason: "members that joined by token would not learn of a new CA",
                 remedy: "change it in a cluster of one, or give the cluster a directory")
         }
-        guard !document.authorities.contains(where: { $0.state == .leaving && !isGone($0) }) else {
+        guard !document.authorities.contains(where: { $0.state == .retiring && !isRetired($0) })
+        else {
             throw .refused(
                 reason: "an earlier CA is still trusted until its last certificate expires",
                 remedy: "try again after that; pipam enroll says when")
         }
-        return steps + [.announceCA]
+        return steps + [.createNextCA]
     }
 
-    private func isGone(_ ca: ClusterDocument.CA) -> Bool {
-        ca.isGone(atSeconds: request.nowSeconds)
+    private func isRetired(_ ca: ClusterDocument.CA) -> Bool {
+        ca.isRetired(atSeconds: request.nowSeconds)
     }
 
-    /// Whether all nodes with a valid certificate trust the coming CA, and their agents have had
+    /// Whether all nodes with a valid certificate trust the next CA, and their agents have had
     /// the time to notice it.
     private func mayPromote(_ document: ClusterDocument) -> Bool {
-        guard let coming = document.coming, survey.problems.isEmpty else { return false }
-        let latest = request.nowSeconds - request.policy.settleSeconds
-        return waiting(for: coming.fingerprint).isEmpty
-            && survey.nodes.allSatisfy { $0.publishedSeconds <= latest }
+        guard let nextCA = document.nextCA, state.problems.isEmpty else { return false }
+        let latest = request.nowSeconds - request.policy.bundlePropagationSeconds
+        return nodesNotTrusting(nextCA.fingerprint).isEmpty
+            && state.nodes.allSatisfy { $0.publishedSeconds <= latest }
     }
 
     /// The nodes with a valid certificate that do not trust a CA yet.
-    package func waiting(for ca: CertificateFingerprint) -> [PublishedNode] {
-        survey.nodes.filter {
+    package func nodesNotTrusting(_ ca: CertificateFingerprint) -> [PublishedNode] {
+        state.nodes.filter {
             $0.expiresSeconds > request.nowSeconds && !$0.authorities.contains(ca)
         }
     }
@@ -191,13 +195,13 @@ struct EnrolmentPlan {
     // MARK: This node
 
     /// Why this node needs a new certificate; `nil` if it does not.
-    private func certificateReason(_ document: ClusterDocument) -> String? {
-        guard let identity = survey.identity else { return "there was none" }
-        guard let credentials = survey.credentials else {
-            return survey.credentialProblem ?? "there was none"
+    private func reasonForNewCertificate(_ document: ClusterDocument) -> String? {
+        guard let identity = state.identity else { return "there was none" }
+        guard let credentials = state.credentials else {
+            return state.credentialProblem ?? "there was none"
         }
         let certificate = credentials.certificate
-        let now = survey.plausibleSeconds(request.nowSeconds)
+        let now = state.plausibleSeconds(request.nowSeconds)
         guard certificate.uris == [identity.uri(in: document.cluster)] else {
             return "the existing one belongs to another node"
         }
@@ -213,19 +217,19 @@ struct EnrolmentPlan {
         guard certificate.notBeforeSeconds <= max(now, issuer.notBeforeSeconds) else {
             return "the one before was made by a clock that was ahead"
         }
-        return request.policy.isDue(certificate, issuedBy: issuer, nowSeconds: now)
+        return request.policy.needsRenewal(certificate, issuedBy: issuer, nowSeconds: now)
             ? "two thirds of its lifetime have passed" : nil
     }
 
     private func isPublished(_ document: ClusterDocument) -> Bool {
-        guard let identity = survey.identity, let credentials = survey.credentials,
-            let own = survey.nodes.first(where: { $0.node == identity.node })
+        guard let identity = state.identity, let credentials = state.credentials,
+            let own = state.nodes.first(where: { $0.node == identity.node })
         else { return false }
-        return own.saysTheSame(as: published(identity, credentials, document))
+        return own.hasSameContent(as: publishedNode(identity, credentials, document))
     }
 
     /// Builds this node's entry for the cluster's directory, which other nodes read.
-    package func published(
+    package func publishedNode(
         _ identity: NodeIdentity, _ credentials: CredentialFiles, _ document: ClusterDocument
     ) -> PublishedNode {
         let issuer = document.authorities.first { ca in
@@ -240,7 +244,7 @@ struct EnrolmentPlan {
             issuer: issuer?.fingerprint ?? document.issuer.fingerprint,
             expiresSeconds: credentials.certificate.notAfterSeconds,
             authorities: bundle.sorted { $0.description < $1.description },
-            program: PipamVersion.text, publishedSeconds: request.nowSeconds, vouchedBy: nil,
+            program: PipamVersion.text, publishedSeconds: request.nowSeconds, admittedBy: nil,
             version: PublishedNode.version)
     }
 
@@ -248,6 +252,6 @@ struct EnrolmentPlan {
     package func view(_ document: ClusterDocument) -> ClusterView {
         ClusterView(
             cluster: document.cluster, name: document.name, bootstrapNode: document.bootstrapNode,
-            nodes: survey.nodes, firstLevel: document.firstLevel)
+            nodes: state.nodes, firstLevel: document.firstLevel)
     }
 }

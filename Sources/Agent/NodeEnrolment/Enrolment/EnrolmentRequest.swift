@@ -5,8 +5,7 @@ package import Inventory
 
 /// What `pipam enroll` has to do, and for which node.
 package struct EnrolmentRequest: Sendable {
-    /// The cluster's directory.
-    package var place: ClusterDirectory
+    package var clusterDirectory: ClusterDirectory
     /// The data directory of this host's agent; created if it does not exist.
     package var dataDirectory: String
     /// This host's name among the nodes.
@@ -22,7 +21,7 @@ package struct EnrolmentRequest: Sendable {
     /// Begin to replace the issuing CA.
     package var rotatesCA = false
     /// A node that is gone for good, to be removed from the cluster's directory.
-    package var forgotten: NodeID?
+    package var nodeToForget: NodeID?
     /// The hosts that share Proxmox's file system; `nil` elsewhere.
     package var hosts: ProxmoxHostList?
     /// The validity of certificates.
@@ -36,10 +35,11 @@ package struct EnrolmentRequest: Sendable {
 
     /// Creates a request from the required values, with defaults for the rest.
     package init(
-        place: ClusterDirectory, dataDirectory: String, name: String, addresses: [MemberAddress],
+        clusterDirectory: ClusterDirectory, dataDirectory: String, name: String,
+        addresses: [MemberAddress],
         clusterName: String, nowSeconds: Int64
     ) {
-        self.place = place
+        self.clusterDirectory = clusterDirectory
         self.dataDirectory = dataDirectory
         self.name = name
         self.addresses = addresses
@@ -51,11 +51,11 @@ package struct EnrolmentRequest: Sendable {
 /// The outcome of `pipam enroll`.
 package struct EnrolmentReport: Equatable, Sendable {
     /// What was done, or would be, one line each; empty if there was nothing to do.
-    package var done: [String] = []
+    package var actions: [String] = []
     /// Things that the operator should know, one line each.
     package var warnings: [String] = []
     /// Why what is due was put off; `nil` if nothing was.
-    package var obstacle: OperationError?
+    package var postponedBy: OperationError?
     /// This node; `nil` only if a dry run found none, or if the agent enrols the host itself.
     package var identity: NodeIdentity?
     /// The cluster; `nil` only if a dry run found none, or if the agent enrols the host itself.
@@ -83,7 +83,7 @@ extension ClusterView: VersionedDocument {
     package static let maximumOctets = 1 << 20
     static let fileName = "cluster.json"
 
-    package var objection: String? { nodes.lazy.compactMap(\.objection).first }
+    package var validationError: String? { nodes.lazy.compactMap(\.validationError).first }
 
     /// Reads `cluster.json` from the data directory; `nil` on a node that was never enrolled.
     package static func read(

@@ -27,11 +27,11 @@ package struct PublishedNode: Equatable, Sendable {
     /// When this entry was written, in seconds since 1970.
     package let publishedSeconds: Int64
     /// The node that admitted this one with a token; `nil` if it enrolled itself.
-    package let vouchedBy: NodeID?
+    package let admittedBy: NodeID?
     package let version: Int
 
     /// Whether both are equal apart from the time of publication and the node that admitted it.
-    func saysTheSame(as other: PublishedNode) -> Bool {
+    func hasSameContent(as other: PublishedNode) -> Bool {
         node == other.node && replica == other.replica && name == other.name && role == other.role
             && addresses == other.addresses && certificate == other.certificate
             && issuer == other.issuer && expiresSeconds == other.expiresSeconds
@@ -49,12 +49,13 @@ extension PublishedNode: VersionedDocument {
 
     enum CodingKeys: String, CodingKey {
         case version, node, replica, name, role, addresses, certificate, issuer, authorities
-        case program, vouchedBy
+        case program
+        case admittedBy = "vouchedBy"
         case expiresSeconds = "expires"
         case publishedSeconds = "published"
     }
 
-    var objection: String? {
+    var validationError: String? {
         guard HostLabel(name) != nil else { return "the name is not a host name" }
         guard (1...MemberAddress.maximumCount).contains(addresses.count) else {
             return "\(addresses.count) addresses, wanted 1...\(MemberAddress.maximumCount)"

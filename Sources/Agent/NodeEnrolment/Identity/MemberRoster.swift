@@ -30,7 +30,7 @@ package struct MemberRoster: Equatable, Sendable {
 
     private static let fileName = "members.json"
     /// The file beside it which says that this node is no member any more.
-    package static let removalName = "removed.json"
+    package static let removedMarkerName = "removed.json"
 
     package private(set) var version: Int = Self.version
     /// The members. Until this node has joined, those that `pipam reset` found.
@@ -40,7 +40,7 @@ package struct MemberRoster: Equatable, Sendable {
     /// The members that were last seen in another Proxmox cluster than this host.
     package var apart: [NodeID] = []
     /// Where the latest terms of this node's log began; `nil` until version 0.9.0 has started.
-    package var terms: [TermHistory.Beginning]?
+    package var terms: [TermHistory.TermStart]?
     /// The last start with which each replica has connected, the newest last.
     private var starts: [Start] = []
 
@@ -77,5 +77,5 @@ extension MemberRoster: VersionedDocument {
     package static let version = 1
     package static let maximumOctets = 1 << 20
 
-    package var objection: String? { nil }
+    package var validationError: String? { nil }
 }

@@ -45,7 +45,7 @@ package struct NodeIdentity: Equatable, Sendable {
 
     /// Assigns and returns a new random replica ID, as after a recovery. Votes and acknowledgements
     /// under the old ID no longer count.
-    package mutating func renumbered() -> ReplicaNumber {
+    package mutating func assignNewReplicaID() -> ReplicaNumber {
         replica = .random()
         return replica
     }
@@ -88,7 +88,7 @@ extension NodeIdentity: VersionedDocument {
         case createdSeconds = "created"
     }
 
-    package var objection: String? { nil }
+    package var validationError: String? { nil }
 }
 
 // MARK: - File
@@ -123,19 +123,18 @@ extension NodeIdentity {
     }
 
     /// Records that the node belongs to `cluster`. Throws if it belongs to another one.
-    package mutating func enter(
+    package mutating func recordCluster(
         _ cluster: ClusterID, in directory: GuardedDirectory
     ) throws(OperationError) {
         if let own = self.cluster {
-            guard own == cluster else { throw Self.foreign(own, cluster, directory.path) }
+            guard own == cluster else { throw Self.wrongClusterError(own, cluster, directory.path) }
             return
         }
         self.cluster = cluster
         try write(in: directory)
     }
 
-    /// The error for a data directory that belongs to another cluster.
-    static func foreign(
+    static func wrongClusterError(
         _ own: ClusterID, _ other: ClusterID, _ path: String
     ) -> OperationError {
         .refused(

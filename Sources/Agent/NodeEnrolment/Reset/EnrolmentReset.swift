@@ -7,12 +7,12 @@ package import Inventory
 /// The files that `pipam reset` reads and changes. Any of them may be damaged.
 package struct EnrolmentReset: Sendable {
     /// What the new node needs for its log, which takes two segments from the start.
-    private static let roomOctets: UInt64 = 20 << 20
+    private static let requiredFreeBytes: UInt64 = 20 << 20
 
     /// The data directory.
     package let data: GuardedDirectory
     /// The directory that hosts share; `nil` if they join by token.
-    package let place: ClusterDirectory?
+    package let clusterDirectory: ClusterDirectory?
     /// This node; `nil` if it has no readable identity.
     package let identity: NodeIdentity?
     /// The cluster that the shared directory belongs to, or without one this node's.
@@ -20,21 +20,21 @@ package struct EnrolmentReset: Sendable {
     /// The enrolled nodes, this one included.
     package let nodes: [PublishedNode]
     /// The shared directory has no cluster, so whoever is enrolled there founds one.
-    package private(set) var isVacant = false
+    package private(set) var sharedDirectoryHasNoCluster = false
     /// Why an earlier reset or merge was begun; `nil` unless one is unfinished.
-    package let unfinished: ResetJournal.Cause?
+    package let unfinishedReset: ResetJournal.Cause?
     /// Why no node could be enrolled in the shared directory as it is.
-    package private(set) var damage: OperationError?
+    package private(set) var sharedDirectoryError: OperationError?
     /// The name of the folder below `former` that gets the old state.
-    private let asideName: String
+    private let archiveName: String
 
     /// Reads the files. Throws if the shared directory cannot be written now.
     package init(_ configuration: Configuration, nowSeconds: Int64) throws(OperationError) {
         data = try DataDirectory.open(configuration.dataDirectory)
-        place = ClusterDirectory.configured(configuration.cluster.directory)
+        clusterDirectory = ClusterDirectory.configured(configuration.cluster.directory)
         identity = try? NodeIdentity.read(in: data)
-        try place?.checkQuorum()
-        if let shared = try place?.open() {
+        try clusterDirectory?.checkQuorum()
+        if let shared = try clusterDirectory?.open() {
             cluster = (try? ClusterDocument.read(in: shared))?.cluster ?? identity?.cluster
             nodes = try PublishedNode.readAll(in: shared).nodes
         } else {
@@ -42,32 +42,34 @@ package struct EnrolmentReset: Sendable {
             nodes = (try? ClusterView.read(in: data))?.nodes ?? []
         }
         let journal = try ResetJournal.read(in: data)
-        unfinished = journal?.cause
+        unfinishedReset = journal?.cause
         // A folder without the identity may have the rest of its state.
         let name = identity.map { "\($0.node)" } ?? "unknown-\(nowSeconds)"
         let isTaken = FileContent.exists(
             "\(data.path)/\(FormerCluster.folder)/\(name)/\(NodeIdentity.fileName)")
-        asideName = journal?.asideName ?? (isTaken ? "\(name)-\(nowSeconds)" : name)
-        do { try checkSharedDirectory() } catch { damage = error }
-        if let place {
-            isVacant = !FileContent.exists("\(place.path)/\(ClusterDocument.fileName)")
+        archiveName = journal?.archiveName ?? (isTaken ? "\(name)-\(nowSeconds)" : name)
+        do { try checkSharedDirectory() } catch { sharedDirectoryError = error }
+        if let clusterDirectory {
+            sharedDirectoryHasNoCluster = !FileContent.exists(
+                "\(clusterDirectory.path)/\(ClusterDocument.fileName)")
         }
     }
 
     /// Throws if the disk is too full for a new node.
-    package func checkRoom() throws(OperationError) {
-        guard try data.freeOctets() < Self.roomOctets else { return }
+    package func checkFreeSpace() throws(OperationError) {
+        guard try data.freeOctets() < Self.requiredFreeBytes else { return }
         throw .refused(
-            reason: "the disk of \(data.path) has less than \(Self.roomOctets >> 20) MiB free, "
+            reason:
+                "the disk of \(data.path) has less than \(Self.requiredFreeBytes >> 20) MiB free, "
                 + "which the new log needs beside the old one",
             remedy: "make room on that disk, and run the command again")
     }
 
     private func checkSharedDirectory() throws(OperationError) {
-        guard let shared = try place?.open() else { return }
+        guard let shared = try clusterDirectory?.open() else { return }
         let document = try ClusterDocument.read(in: shared)
         guard document != nil || !nodes.isEmpty else { return }
-        let keys = try CAKeys.read(in: shared, isReplicated: place?.proxmoxRoot != nil)
+        let keys = try CAKeys.read(in: shared, isReplicated: clusterDirectory?.proxmoxRoot != nil)
         guard document.flatMap({ keys.ca($0.issuer) }) == nil else { return }
         let name = document == nil ? ClusterDocument.fileName : CAKeys.currentName
         throw .damaged(
@@ -75,17 +77,16 @@ package struct EnrolmentReset: Sendable {
             remedy: ClusterDocument.remedy)
     }
 
-    /// Where the old state is put.
-    package var asidePath: String { "\(data.path)/\(FormerCluster.folder)/\(asideName)" }
+    package var archivePath: String { "\(data.path)/\(FormerCluster.folder)/\(archiveName)" }
 
     /// Runs `body` while no other host of the shared directory is reset or enrolled. It gets that
     /// directory; `nil` if hosts share none.
     package func withLock(
         _ body: (GuardedDirectory?) async throws(OperationError) -> Void
     ) async throws(OperationError) {
-        guard let place else { return try await body(nil) }
+        guard let clusterDirectory else { return try await body(nil) }
         let holder = "pipam reset on \(LocalHost.name()), process \(getpid())"
-        try await DirectoryLock(on: place).withLock(holder: holder) {
+        try await DirectoryLock(on: clusterDirectory).withLock(holder: holder) {
             shared throws(OperationError) in try await body(shared)
         }
     }
@@ -101,8 +102,8 @@ package struct EnrolmentReset: Sendable {
         successor: NodeIdentity, members: [MemberRoster.Entry]
     ) throws(OperationError) {
         let journal = ResetJournal(
-            cause: cause, asideName: asideName, identity: successor, members: members)
-        if let shared, cause == .founding { try journal.allowEnding(in: shared) }
+            cause: cause, archiveName: archiveName, identity: successor, members: members)
+        if let shared, cause == .founding { try journal.permitArchivingCluster(in: shared) }
         // If the reset fails from here on, the old node enrols itself again at its next start.
         for node in forgotten {
             try shared?.subdirectory(PublishedNode.folder)?.remove(PublishedNode.fileName(of: node))

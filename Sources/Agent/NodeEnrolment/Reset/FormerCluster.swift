@@ -15,27 +15,27 @@ package enum FormerCluster {
     /// The backup that the agent makes in each such folder.
     package static let backupName = "pipam.backup"
     /// The file in such a folder which shows that the owner asked for it, by `pipam reset`.
-    package static let resetMark = "reset"
+    package static let resetMarkerName = "reset"
 
     static let lockName = "lock"
 
     /// The cluster that the hosts of this host's Proxmox cluster belong to. `nil` on a host that
     /// stands alone, without a quorum, and if files are missing.
-    static func named(in place: ClusterDirectory) -> ClusterID? {
-        guard let root = place.proxmoxRoot,
+    static func sharedClusterID(in clusterDirectory: ClusterDirectory) -> ClusterID? {
+        guard let root = clusterDirectory.proxmoxRoot,
             let members = try? ProxmoxFileSystem(root: root).members(), members.cluster != nil,
             members.isQuorate
         else { return nil }
-        return cluster(inFolder: place.path)
+        return cluster(inFolder: clusterDirectory.path)
     }
 
     /// The pipam cluster that this host's Proxmox cluster belongs to; `nil` on a standalone host or
     /// without a quorum. Falls back to the copy of `cluster.json` that the agent's user can read.
-    package static func named(for configuration: Configuration) -> ClusterID? {
+    package static func sharedClusterID(for configuration: Configuration) -> ClusterID? {
         guard configuration.cluster.directory == .automatic,
-            let place = ClusterDirectory.configured(.automatic)
+            let clusterDirectory = ClusterDirectory.configured(.automatic)
         else { return nil }
-        return named(in: place) ?? cluster(inFolder: FileCopies.directory)
+        return sharedClusterID(in: clusterDirectory) ?? cluster(inFolder: FileCopies.directory)
     }
 
     private static func cluster(inFolder folder: String) -> ClusterID? {
@@ -48,15 +48,15 @@ package enum FormerCluster {
     /// Whether a host stays in its own cluster although the shared directory names another one.
     /// It does so if other members are on hosts of its Proxmox cluster: then it
     /// is not the host that has come to another directory, but the directory that was replaced.
-    package static func stays(
-        _ node: NodeID, in data: GuardedDirectory, at place: ClusterDirectory
+    package static func staysInLocalCluster(
+        _ node: NodeID, in data: GuardedDirectory, at clusterDirectory: ClusterDirectory
     ) -> Bool {
         guard let roster = MemberRoster.read(in: data),
             roster.members.contains(where: { $0.node == node }),
-            !FileContent.exists("\(data.path)/\(MemberRoster.removalName)")
+            !FileContent.exists("\(data.path)/\(MemberRoster.removedMarkerName)")
         else { return false }
-        let hosts = place.hosts
-        let byToken = (try? ClusterView.read(in: data))?.nodes.filter { $0.vouchedBy != nil } ?? []
+        let hosts = clusterDirectory.hosts
+        let byToken = (try? ClusterView.read(in: data))?.nodes.filter { $0.admittedBy != nil } ?? []
         let elsewhere = [node] + roster.apart + byToken.map(\.node)
         return roster.members.contains {
             !elsewhere.contains($0.node) && !$0.isWitness && hosts?.lacks($0.name) != true
@@ -64,10 +64,10 @@ package enum FormerCluster {
     }
 
     /// Whether an agent runs on a data directory.
-    package static func isInUse(_ data: GuardedDirectory) -> Bool { data.isLocked(lockName) }
+    package static func isAgentRunning(_ data: GuardedDirectory) -> Bool { data.isLocked(lockName) }
 
     static func requireNoAgent(on data: GuardedDirectory) throws(OperationError) {
-        guard isInUse(data) else { return }
+        guard isAgentRunning(data) else { return }
         throw .locked(path: data.path, holder: "the agent of the former cluster", waitedSeconds: 0)
     }
 }

@@ -24,14 +24,14 @@ package struct ResetJournal: Sendable {
     static let fileName = "reset.json"
     /// The file in the shared directory's folder for an ended cluster, until that is moved there.
     /// Root takes no order to end a cluster from the data directory, which the agent can write.
-    private static let endingMark = "ending"
+    private static let archivePermitName = "ending"
     /// The most files listed in the data directory; far more than it has.
     private static let maximumFiles = 1_024
 
     package private(set) var version: Int = Self.version
     package let cause: Cause
     /// The name of the folder below `former` that gets the old state.
-    let asideName: String
+    let archiveName: String
     /// The new node.
     let identity: NodeIdentity
     /// Those that it asks to be let in, besides the enrolled nodes.
@@ -49,31 +49,31 @@ package struct ResetJournal: Sendable {
     }
 
     /// Call it once the new node is enrolled, or has to wait for a token.
-    func end(in data: GuardedDirectory) throws(OperationError) {
+    func finish(in data: GuardedDirectory) throws(OperationError) {
         try data.remove(Self.fileName)
     }
 
     // MARK: The data directory
 
     /// Whether the old state is aside, and the new node in its place.
-    func isRenewed(_ data: GuardedDirectory) -> Bool {
+    func hasReplacedNode(_ data: GuardedDirectory) -> Bool {
         (try? NodeIdentity.read(in: data))?.node == identity.node
     }
 
     /// Puts the old state aside and the new node in its place, unless that was done.
-    func renew(_ data: GuardedDirectory) throws(OperationError) {
-        guard !isRenewed(data) else { return }
-        let aside = try data.makeSubdirectory(FormerCluster.folder).makeSubdirectory(asideName)
-        if cause != .merge { try aside.replace(FormerCluster.resetMark, with: []) }
+    func replaceNode(_ data: GuardedDirectory) throws(OperationError) {
+        guard !hasReplacedNode(data) else { return }
+        let archive = try data.makeSubdirectory(FormerCluster.folder).makeSubdirectory(archiveName)
+        if cause != .merge { try archive.replace(FormerCluster.resetMarkerName, with: []) }
         let staying = [
             FormerCluster.folder, FormerCluster.lockName, Self.fileName, "lost+found",
             DNSPortFiles.tried, DNSPortFiles.inUse,
         ]
-        let taken = try aside.names(maximum: Self.maximumFiles)
+        let taken = try archive.names(maximum: Self.maximumFiles)
         for name in try data.names(maximum: Self.maximumFiles) where !staying.contains(name) {
             // What was moved first is the old state. Anything else was made after an interruption.
             let free = taken.contains(name) ? "\(name).\(taken.count)" : name
-            try data.move(name, into: aside, as: free)
+            try data.move(name, into: archive, as: free)
         }
         var roster = MemberRoster()
         roster.members = members
@@ -83,43 +83,46 @@ package struct ResetJournal: Sendable {
 
     // MARK: The shared directory
 
-    /// Allows `endCluster` to put the directory's present cluster aside. Call it before `begin`.
-    func allowEnding(in shared: GuardedDirectory) throws(OperationError) {
-        let aside = try shared.makeSubdirectory(FormerCluster.folder).makeSubdirectory(asideName)
-        _ = try aside.makeSubdirectory(PublishedNode.folder)
-        try aside.replace(Self.endingMark, with: Self.cluster(in: shared) ?? [])
+    /// Allows `archiveCluster` to put the directory's present cluster aside. Call it before
+    /// `begin`.
+    func permitArchivingCluster(in shared: GuardedDirectory) throws(OperationError) {
+        let archive = try shared.makeSubdirectory(FormerCluster.folder).makeSubdirectory(
+            archiveName)
+        _ = try archive.makeSubdirectory(PublishedNode.folder)
+        try archive.replace(Self.archivePermitName, with: Self.cluster(in: shared) ?? [])
     }
 
     /// Moves the cluster's identity, CA and nodes into a folder of the shared directory, since the
     /// agent must not get the CA's key. The API token and the providers' secrets stay in place.
-    private func endCluster(in shared: GuardedDirectory, at place: ClusterDirectory)
+    private func archiveCluster(in shared: GuardedDirectory, at clusterDirectory: ClusterDirectory)
         throws(OperationError)
     {
-        guard let aside = try shared.subdirectory(FormerCluster.folder)?.subdirectory(asideName),
-            let ended = try aside.read(Self.endingMark, maximumOctets: 256)?.octets
+        guard
+            let archive = try shared.subdirectory(FormerCluster.folder)?.subdirectory(archiveName),
+            let ended = try archive.read(Self.archivePermitName, maximumOctets: 256)?.octets
         else { return }
         // Another host may have founded a cluster since the interruption.
-        if Self.cluster(in: shared) ?? ended == ended { try moveCluster(from: shared, to: aside) }
+        if Self.cluster(in: shared) ?? ended == ended { try moveCluster(from: shared, to: archive) }
         // The agent would take an outdated copy for another cluster that it has to join.
-        if place.proxmoxRoot != nil {
+        if clusterDirectory.proxmoxRoot != nil {
             unlink("\(FileCopies.directory)/\(ClusterDocument.fileName)")
         }
-        try aside.remove(Self.endingMark)
+        try archive.remove(Self.archivePermitName)
     }
 
-    private func moveCluster(from shared: GuardedDirectory, to aside: GuardedDirectory)
+    private func moveCluster(from shared: GuardedDirectory, to archive: GuardedDirectory)
         throws(OperationError)
     {
         // The document goes first: while nodes are left without it, no host founds or joins.
         let own = [
             ClusterDocument.fileName, CAKeys.currentName, CAKeys.nextName,
-            EnrolmentSurvey.bundleName,
+            EnrolmentState.bundleName,
         ]
         for name in own where FileContent.exists("\(shared.path)/\(name)") {
-            try shared.move(name, into: aside)
+            try shared.move(name, into: archive)
         }
         guard let folder = try shared.subdirectory(PublishedNode.folder) else { return }
-        let target = try aside.makeSubdirectory(PublishedNode.folder)
+        let target = try archive.makeSubdirectory(PublishedNode.folder)
         for name in try folder.names(maximum: PublishedNode.maximumCount) {
             try folder.move(name, into: target)
         }
@@ -131,12 +134,12 @@ package struct ResetJournal: Sendable {
     }
 
     /// Takes the shared directory's lock, and ends the cluster there if this reset founds one.
-    func endCluster(for request: EnrolmentRequest) async throws(OperationError) {
-        let place = request.place
-        guard cause == .founding, !place.isOwn else { return }
-        let lock = DirectoryLock(on: place, timing: request.timing, step: request.step)
+    func archiveCluster(for request: EnrolmentRequest) async throws(OperationError) {
+        let clusterDirectory = request.clusterDirectory
+        guard cause == .founding, !clusterDirectory.isLocal else { return }
+        let lock = DirectoryLock(on: clusterDirectory, timing: request.timing, step: request.step)
         try await lock.withLock(holder: "\(request.name), process \(getpid())") {
-            shared throws(OperationError) in try endCluster(in: shared, at: place)
+            shared throws(OperationError) in try archiveCluster(in: shared, at: clusterDirectory)
         }
     }
 }
@@ -145,8 +148,13 @@ extension ResetJournal: VersionedDocument {
     package static let version = 1
     package static let maximumOctets = 1 << 20
 
-    package var objection: String? {
-        let isPlain = asideName.allSatisfy { $0.isLetter || $0.isNumber || $0 == "-" }
-        return isPlain && !asideName.isEmpty ? nil : "\"\(asideName)\" is no name of a folder"
+    private enum CodingKeys: String, CodingKey {
+        case version, cause, identity, members
+        case archiveName = "asideName"
+    }
+
+    package var validationError: String? {
+        let isPlain = archiveName.allSatisfy { $0.isLetter || $0.isNumber || $0 == "-" }
+        return isPlain && !archiveName.isEmpty ? nil : "\"\(archiveName)\" is no name of a folder"
     }
 }

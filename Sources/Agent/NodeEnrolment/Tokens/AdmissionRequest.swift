@@ -6,7 +6,7 @@ package import Inventory
 package import OpenSSL
 
 /// The request of a host that joins with a token. The sender has shown no certificate, so every
-/// length is bounded, and nothing counts before the seal was checked.
+/// length is bounded, and nothing counts before the HMAC was checked.
 package struct AdmissionRequest: Equatable, Sendable {
     /// The size limit of an encoded request, in bytes.
     package static let maximumOctets = 12_288
@@ -21,18 +21,18 @@ package struct AdmissionRequest: Equatable, Sendable {
     /// The addresses at which other members reach the node; 1...8.
     package let addresses: [MemberAddress]
     /// The joining node's pipam version.
-    package let program: String
+    package let programVersion: String
     /// The certificate signing request, which proves that the node has its private key.
-    package let request: CertificateRequest
+    package let certificateRequest: CertificateRequest
     /// The node and the cluster that the request names.
     package let uri: MemberURI
-    /// The HMAC of `content`, with the key derived from the join token.
-    private var seal: [UInt8] = []
+    /// The HMAC of `signedContent`, with the key derived from the join token.
+    private var hmac: [UInt8] = []
 
     private static let version: UInt8 = 1
-    private static let sealOctets = 32
+    private static let hmacOctets = 32
 
-    /// Makes the request, and seals it with the token's key.
+    /// Makes the request, and signs it with the token's key.
     package init(
         token: JoinToken, identity: NodeIdentity, key: PrivateKey, name: String,
         role: Configuration.Cluster.Role, addresses: [MemberAddress],
@@ -43,24 +43,24 @@ package struct AdmissionRequest: Equatable, Sendable {
         self.name = name
         self.role = role
         self.addresses = addresses
-        self.program = program
+        self.programVersion = program
         uri = MemberURI(cluster: token.cluster, node: identity.node)
         do {
-            request = try CertificateRequest(key: key, uri: uri.text)
+            certificateRequest = try CertificateRequest(key: key, uri: uri.text)
         } catch {
             throw .cryptography(error)
         }
-        seal = MessageCode.make(over: content, secret: token.sealingKey)
+        hmac = MessageCode.make(over: signedContent, secret: token.hmacKey)
     }
 
     /// Whether the request's HMAC is valid for this key, which proves that the sender has the
     /// token.
-    func isSealed(by key: [UInt8]) -> Bool {
-        MessageCode.isValid(seal, over: content, secret: key)
+    func hasValidHMAC(key: [UInt8]) -> Bool {
+        MessageCode.isValid(hmac, over: signedContent, secret: key)
     }
 
     /// The request in wire format.
-    package var octets: [UInt8] { content + seal }
+    package var octets: [UInt8] { signedContent + hmac }
 
     /// Reads a received request; `nil` unless every field is within its bounds and nothing follows.
     package init?(octets: [UInt8]) {
@@ -84,7 +84,7 @@ package struct AdmissionRequest: Equatable, Sendable {
         }
         guard let program = reader.text(maximumOctets: 64),
             let der = reader.field(maximumOctets: CertificateRequest.maximumOctets),
-            let seal = reader.octets(Self.sealOctets), reader.isAtEnd,
+            let hmac = reader.octets(Self.hmacOctets), reader.isAtEnd,
             let request = try? CertificateRequest(der: der), let uri = MemberURI(request.uri)
         else { return nil }
         tokenIdentifier = identifier
@@ -92,22 +92,22 @@ package struct AdmissionRequest: Equatable, Sendable {
         self.name = name
         self.role = role
         self.addresses = addresses
-        self.program = program
-        self.request = request
+        self.programVersion = program
+        self.certificateRequest = request
         self.uri = uri
-        self.seal = seal
+        self.hmac = hmac
     }
 
     /// The encoded fields that the HMAC covers.
-    private var content: [UInt8] {
+    private var signedContent: [UInt8] {
         var writer = FieldWriter()
         writer.number(replica.number)
         writer.field(name.utf8)
         writer.field(role.rawValue.utf8)
         writer.number(UInt8(addresses.count))
         addresses.forEach { writer.field($0.text.utf8) }
-        writer.field(program.utf8)
-        writer.field(request.der)
+        writer.field(programVersion.utf8)
+        writer.field(certificateRequest.der)
         return [Self.version] + tokenIdentifier + writer.octets
     }
 }

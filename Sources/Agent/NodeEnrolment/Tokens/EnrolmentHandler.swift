@@ -21,7 +21,7 @@ package final class EnrolmentHandler: Sendable {
     private let dataDirectory: String
     private let policy: CertificatePolicy
     private let timing: DirectoryLock.Timing
-    private let wait: Duration
+    private let rootSignatureTimeout: Duration
     private let tokens = Mutex(TokenStore())
 
     /// Creates the handler for a data directory, without reading any file.
@@ -32,7 +32,7 @@ package final class EnrolmentHandler: Sendable {
         dataDirectory: String, policy: CertificatePolicy = CertificatePolicy(),
         timing: DirectoryLock.Timing = DirectoryLock.Timing(), wait: Duration = .seconds(10)
     ) {
-        self.wait = wait
+        self.rootSignatureTimeout = wait
         self.dataDirectory = dataDirectory
         self.policy = policy
         self.timing = timing
@@ -53,8 +53,8 @@ package final class EnrolmentHandler: Sendable {
                 reason: "this host is not a member of a cluster", remedy: "run pipam enroll")
         }
         // Refuse if neither the agent nor root can sign on this host.
-        let signsItself = try data.subdirectory(ClusterDirectory.ownFolder) != nil
-        let rootSigns = try entryOfRoots(in: data) != nil
+        let signsItself = try data.subdirectory(ClusterDirectory.localFolder) != nil
+        let rootSigns = try nodeEnrolledByRoot(in: data) != nil
         guard signsItself || rootSigns else { throw Self.noCA }
         let seconds = UInt64(max(0, nowSeconds))
         return try tokens.withLock { issued throws(OperationError) in
@@ -79,7 +79,7 @@ package final class EnrolmentHandler: Sendable {
             case (.renewal(let request), .member(let node, _)):
                 return .granted(try await renew(request, of: node, nowSeconds: nowSeconds))
             case (.authority, .member(_, .full)):
-                return .authority(try handOver())
+                return .authority(try exportCA())
             case (.authority, .member(_, .witness)):
                 return .refused(reason: "a witness is not given the CA's key", isTransient: false)
             case (.renewal, .unauthenticated), (.authority, .unauthenticated):
@@ -87,7 +87,7 @@ package final class EnrolmentHandler: Sendable {
             }
         } catch let refusal as TokenStore.Refusal {
             return .refused(reason: refusal.rawValue, isTransient: false)
-        } catch let error as RootAwaited {
+        } catch let error as RootSignaturePending {
             return .refused(reason: error.description, isTransient: true)
         } catch let error as OperationError {
             return .refused(reason: "\(error)", isTransient: error.isTransient)
@@ -104,21 +104,24 @@ package final class EnrolmentHandler: Sendable {
         let seconds = UInt64(max(0, nowSeconds))
         try tokens.withLock { try $0.admit(request, nowSeconds: seconds) }
         guard let data = try GuardedDirectory(path: dataDirectory) else { throw Self.noCA }
-        let newcomer = SigningRequest.Newcomer(
+        let newcomer = SigningRequest.JoiningNode(
             replica: request.replica, name: request.name, role: request.role,
-            addresses: request.addresses, program: request.program)
-        let asked = SigningRequest(request.request, newcomer: newcomer)
-        if let grant = try await askRoot(asked, for: request.uri.node, in: data) { return grant }
-        try checkNewcomer(request)
+            addresses: request.addresses, program: request.programVersion)
+        let asked = SigningRequest(request.certificateRequest, newcomer: newcomer)
+        if let grant = try await requestRootSignature(asked, for: request.uri.node, in: data) {
+            return grant
+        }
+        try checkIdentityIsUnused(request)
         let own = try NodeIdentity.read(in: data)?.node
-        return try await sign(request.request, name: request.name, nowSeconds: nowSeconds) {
-            newcomer.published(
-                as: request.uri.node, $0, in: $1, nowSeconds: nowSeconds, vouchedBy: own)
+        return try await sign(
+            request.certificateRequest, name: request.name, nowSeconds: nowSeconds
+        ) {
+            newcomer.publishedNode(
+                as: request.uri.node, $0, in: $1, nowSeconds: nowSeconds, admittedBy: own)
         }
     }
 
-    /// Refuses an identity that another node already has.
-    private func checkNewcomer(_ request: AdmissionRequest) throws(OperationError) {
+    private func checkIdentityIsUnused(_ request: AdmissionRequest) throws(OperationError) {
         let shared = try caDirectory()
         let (nodes, _) = try PublishedNode.readAll(in: shared)
         for other in nodes {
@@ -146,20 +149,23 @@ package final class EnrolmentHandler: Sendable {
         }
         guard let data = try GuardedDirectory(path: dataDirectory) else { throw Self.noCA }
         let asked = SigningRequest(request, newcomer: nil)
-        if let grant = try await askRoot(asked, for: node, in: data) { return grant }
+        if let grant = try await requestRootSignature(asked, for: node, in: data) { return grant }
         return try await sign(request, name: "\(node)", nowSeconds: nowSeconds) { _, _ in nil }
     }
 
     /// Requests the certificate from root's `pipam enroll`; `nil` on a host where root does not
-    /// sign. Throws `RootAwaited` if root has not answered in time.
-    private func askRoot(
+    /// sign. Throws `RootSignaturePending` if root has not answered in time.
+    private func requestRootSignature(
         _ request: SigningRequest, for node: NodeID, in data: GuardedDirectory
     ) async throws -> EnrolmentAnswer.Grant? {
-        guard try data.subdirectory(ClusterDirectory.ownFolder) == nil,
-            let own = try entryOfRoots(in: data)
+        guard try data.subdirectory(ClusterDirectory.localFolder) == nil,
+            let own = try nodeEnrolledByRoot(in: data)
         else { return nil }
-        guard let grant = try await request.ask(in: data, node: node, wait: wait) else {
-            throw RootAwaited(host: own.name)
+        guard
+            let grant = try await request.submitAndWait(
+                in: data, node: node, wait: rootSignatureTimeout)
+        else {
+            throw RootSignaturePending(host: own.name)
         }
         return grant
     }
@@ -170,7 +176,7 @@ package final class EnrolmentHandler: Sendable {
     ) async throws -> EnrolmentAnswer.Grant {
         guard let data = try GuardedDirectory(path: dataDirectory) else { throw Self.noCA }
         let policy = policy
-        let lock = DirectoryLock(on: try ClusterDirectory.own(in: data), timing: timing)
+        let lock = DirectoryLock(on: try ClusterDirectory.local(in: data), timing: timing)
         return try await lock.withLock(holder: "the agent") {
             (shared) throws(OperationError) -> EnrolmentAnswer.Grant in
             guard let document = try ClusterDocument.read(in: shared),
@@ -185,8 +191,9 @@ package final class EnrolmentHandler: Sendable {
             do throws(OpenSSLError) {
                 // Clocks may differ by months, not more: earlier versions measure age from here.
                 certificate = try ca.issue(
-                    request, uri: uri.text, name: name, nowSeconds: nowSeconds - policy.leafSeconds,
-                    notAfterSeconds: nowSeconds + policy.leafSeconds)
+                    request, uri: uri.text, name: name,
+                    nowSeconds: nowSeconds - policy.nodeCertificateSeconds,
+                    notAfterSeconds: nowSeconds + policy.nodeCertificateSeconds)
             } catch {
                 throw .cryptography(error)
             }
@@ -196,30 +203,32 @@ package final class EnrolmentHandler: Sendable {
     }
 
     /// Reads the CA with its private key, to send it to another full member.
-    private func handOver() throws(OperationError) -> EnrolmentAnswer.Handover {
+    private func exportCA() throws(OperationError) -> EnrolmentAnswer.CATransfer {
         let shared = try caDirectory()
         guard let document = try ClusterDocument.read(in: shared),
             let ca = try CAKeys.read(in: shared, isReplicated: false).ca(document.issuer)
         else { throw Self.noCA }
-        return EnrolmentAnswer.Handover(
+        return EnrolmentAnswer.CATransfer(
             document: document, key: ca.keyPEM,
             nodes: try PublishedNode.readAll(in: shared).nodes)
     }
 
     private func caDirectory() throws(OperationError) -> GuardedDirectory {
         guard let data = try GuardedDirectory(path: dataDirectory),
-            let shared = try data.subdirectory(ClusterDirectory.ownFolder)
+            let shared = try data.subdirectory(ClusterDirectory.localFolder)
         else { throw Self.noCA }
         return shared
     }
 
     /// This host's entry in the directory that hosts share, if `pipam enroll` wrote it as root on
     /// this host.
-    private func entryOfRoots(in data: GuardedDirectory) throws(OperationError) -> PublishedNode? {
+    private func nodeEnrolledByRoot(in data: GuardedDirectory) throws(OperationError)
+        -> PublishedNode?
+    {
         guard let own = try NodeIdentity.read(in: data)?.node,
             let entry = try ClusterView.read(in: data)?.nodes.first(where: { $0.node == own })
         else { return nil }
-        return entry.vouchedBy == nil ? entry : nil
+        return entry.admittedBy == nil ? entry : nil
     }
 
     private static let noCA = OperationError.refused(
@@ -228,7 +237,7 @@ package final class EnrolmentHandler: Sendable {
 }
 
 /// Only root can sign on this host, and has not done so yet.
-private struct RootAwaited: Error, CustomStringConvertible {
+private struct RootSignaturePending: Error, CustomStringConvertible {
     let host: String
 
     var description: String {

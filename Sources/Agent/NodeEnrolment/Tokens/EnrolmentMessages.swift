@@ -47,7 +47,7 @@ package enum EnrolmentPeerRequest: Equatable, Sendable {
 package enum EnrolmentAnswer: Equatable, Sendable {
     /// A certificate, and the CAs to trust.
     case granted(Grant)
-    case authority(Handover)
+    case authority(CATransfer)
     /// Refused, with the reason. Asking again helps only if `isTransient` is true.
     case refused(reason: String, isTransient: Bool)
 
@@ -68,7 +68,7 @@ package enum EnrolmentAnswer: Equatable, Sendable {
 
     /// The CA with its private key: sent only to a full member that has shown its own certificate,
     /// and never put into the log.
-    package struct Handover: Codable, Equatable, Sendable {
+    package struct CATransfer: Codable, Equatable, Sendable {
         let document: ClusterDocument
         let key: String
         let nodes: [PublishedNode]
@@ -79,7 +79,7 @@ package enum EnrolmentAnswer: Equatable, Sendable {
 
     private struct Wire: Codable {
         var granted: Grant?
-        var authority: Handover?
+        var authority: CATransfer?
         var refused: String?
         var isTransient: Bool?
     }
@@ -122,12 +122,12 @@ extension EnrolmentAnswer: CustomReflectable {
     package var customMirror: Mirror { Mirror(self, children: []) }
 }
 
-extension EnrolmentAnswer.Handover: CustomReflectable {
+extension EnrolmentAnswer.CATransfer: CustomReflectable {
     /// Hides the secret from dumps.
     package var customMirror: Mirror { Mirror(self, children: []) }
 }
 
-extension EnrolmentAnswer.Handover: CustomStringConvertible {
+extension EnrolmentAnswer.CATransfer: CustomStringConvertible {
     /// Names the cluster without revealing the CA's private key.
     package var description: String { "CA of \(document.cluster)" }
 }

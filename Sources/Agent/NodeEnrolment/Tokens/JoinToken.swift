@@ -28,7 +28,7 @@ package struct JoinToken: Equatable, Sendable {
     package let secret: [UInt8]
 
     /// The HMAC key of join requests, derived from the secret. Members keep only this key.
-    package var sealingKey: [UInt8] {
+    package var hmacKey: [UInt8] {
         MessageCode.make(over: Array("pipam join token 1".utf8), secret: secret)
     }
 }

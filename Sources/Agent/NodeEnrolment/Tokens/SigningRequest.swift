@@ -12,18 +12,18 @@ import OpenSSL
 /// never signs for nodes that enrolled themselves, and records who admitted the others.
 struct SigningRequest: Equatable, Sendable {
     static let folder = "requests"
-    static let answers = "answers"
+    static let answersFolder = "answers"
     /// The limit on pending signing requests: more than ever wait at one time.
     package static let maximumCount = 32
 
     /// The certificate signing request, in DER form and base 32.
     package let request: String
     /// The data of a new node; `nil` for a renewal.
-    let newcomer: Newcomer?
+    let newcomer: JoiningNode?
     package let version: Int
 
     /// The data that is published of a node that joins with a token.
-    struct Newcomer: Codable, Equatable, Sendable {
+    struct JoiningNode: Codable, Equatable, Sendable {
         let replica: ReplicaNumber
         let name: String
         let role: Configuration.Cluster.Role
@@ -31,20 +31,21 @@ struct SigningRequest: Equatable, Sendable {
         let program: String
 
         /// The node's entry in the cluster's directory, once it has its certificate.
-        func published(
+        func publishedNode(
             as node: NodeID, _ certificate: Certificate, in document: ClusterDocument,
-            nowSeconds: Int64, vouchedBy: NodeID?
+            nowSeconds: Int64, admittedBy: NodeID?
         ) -> PublishedNode {
             PublishedNode(
                 node: node, replica: replica, name: name, role: role, addresses: addresses,
                 certificate: certificate.fingerprint, issuer: document.issuer.fingerprint,
                 expiresSeconds: certificate.notAfterSeconds,
                 authorities: document.authorities.map(\.fingerprint), program: program,
-                publishedSeconds: nowSeconds, vouchedBy: vouchedBy, version: PublishedNode.version)
+                publishedSeconds: nowSeconds, admittedBy: admittedBy, version: PublishedNode.version
+            )
         }
     }
 
-    init(_ request: CertificateRequest, newcomer: Newcomer?) {
+    init(_ request: CertificateRequest, newcomer: JoiningNode?) {
         self.request = Base32.encode(request.der)
         self.newcomer = newcomer
         version = Self.version
@@ -63,7 +64,7 @@ extension SigningRequest: VersionedDocument {
     static let version = 1
     static let maximumOctets = 32_768
 
-    var objection: String? {
+    var validationError: String? {
         guard let newcomer else { return nil }
         guard HostLabel(newcomer.name) != nil, newcomer.program.utf8.count <= 64,
             (1...MemberAddress.maximumCount).contains(newcomer.addresses.count)
@@ -86,7 +87,7 @@ extension SigningAnswer: VersionedDocument {
     static let version = 1
     static let maximumOctets = EnrolmentAnswer.maximumOctets
 
-    var objection: String? { (grant == nil) == (refusal == nil) ? "neither yes nor no" : nil }
+    var validationError: String? { (grant == nil) == (refusal == nil) ? "neither yes nor no" : nil }
 }
 
 // MARK: - The agent's side
@@ -94,13 +95,13 @@ extension SigningAnswer: VersionedDocument {
 extension SigningRequest {
     /// Asks root and waits for the answer, which is one small file and is polled for; `nil` if
     /// there is none in time. The request remains, and its answer is returned to the next call.
-    package func ask(
+    package func submitAndWait(
         in data: GuardedDirectory, node: NodeID, wait: Duration
     ) async throws(OperationError) -> EnrolmentAnswer.Grant? {
         let name = "\(node).json"
         let deadline = ContinuousClock.now + wait
         let requests = try data.makeSubdirectory(Self.folder)
-        let answers = try data.makeSubdirectory(Self.answers)
+        let answers = try data.makeSubdirectory(Self.answersFolder)
         if let grant = try consumeAnswer(name, answers) { return grant }
         try requests.replace(name, with: octets)
         while ContinuousClock.now < deadline {
@@ -129,7 +130,7 @@ extension SigningRequest {
 
 // MARK: - Root's side
 
-extension EnrolmentWork {
+extension EnrolmentExecutor {
     /// Answers the agent's request in the file of that name. Returns what was done in one line.
     package func answer(
         _ name: String, data: GuardedDirectory, shared: GuardedDirectory
@@ -152,7 +153,7 @@ extension EnrolmentWork {
         }
         let answer = SigningAnswer(
             digest: found.digest, grant: grant, refusal: refusal, version: SigningAnswer.version)
-        try data.makeSubdirectory(SigningRequest.answers).replace(name, with: answer.octets)
+        try data.makeSubdirectory(SigningRequest.answersFolder).replace(name, with: answer.octets)
         try requests.remove(name)
         return refusal.map { "refused to sign for \(uri.node): \($0)" }
             ?? "signed for \(uri.node), which this host vouches for"
@@ -162,8 +163,8 @@ extension EnrolmentWork {
         _ asked: SigningRequest, _ request: CertificateRequest, _ uri: MemberURI,
         _ shared: GuardedDirectory
     ) throws(OperationError) -> EnrolmentAnswer.Grant {
-        guard let document = survey.document, let own = survey.identity,
-            let ca = survey.keys.ca(document.issuer)
+        guard let document = state.document, let own = state.identity,
+            let ca = state.keys.ca(document.issuer)
         else {
             throw .refused(
                 reason: "the CA's key is missing on the host that was asked",
@@ -174,19 +175,19 @@ extension EnrolmentWork {
         guard uri.cluster == document.cluster else {
             throw .refused(reason: "the request is for another cluster", remedy: "make a new token")
         }
-        let known = survey.nodes.first { $0.node == uri.node }
-        guard known == nil || known?.vouchedBy != nil, uri.node != own.node else {
+        let known = state.nodes.first { $0.node == uri.node }
+        guard known == nil || known?.admittedBy != nil, uri.node != own.node else {
             throw .refused(
                 reason: "\(uri.node) gets its certificate from its own pipam enroll",
                 remedy: "run pipam enroll on that host")
         }
         let renewing = known.map {
-            SigningRequest.Newcomer(
+            SigningRequest.JoiningNode(
                 replica: $0.replica, name: $0.name, role: $0.role, addresses: $0.addresses,
                 program: $0.program)
         }
         guard let host = asked.newcomer ?? renewing, known == nil || known?.replica == host.replica,
-            !survey.nodes.contains(where: { $0.replica == host.replica && $0.node != uri.node })
+            !state.nodes.contains(where: { $0.replica == host.replica && $0.node != uri.node })
         else {
             throw .refused(
                 reason: "the host is not a member, or does not match the member with its ID",
@@ -197,14 +198,14 @@ extension EnrolmentWork {
         do {
             certificate = try ca.issue(
                 request, uri: uri.text, name: host.name, nowSeconds: now,
-                notAfterSeconds: now + self.request.policy.leafSeconds)
+                notAfterSeconds: now + self.request.policy.nodeCertificateSeconds)
         } catch {
             throw .cryptography(error)
         }
-        let node = host.published(
-            as: uri.node, certificate, in: document, nowSeconds: now, vouchedBy: own.node)
+        let node = host.publishedNode(
+            as: uri.node, certificate, in: document, nowSeconds: now, admittedBy: own.node)
         try node.write(in: shared)
         return try document.grant(
-            certificate, nodes: survey.nodes.filter { $0.node != node.node } + [node])
+            certificate, nodes: state.nodes.filter { $0.node != node.node } + [node])
     }
 }

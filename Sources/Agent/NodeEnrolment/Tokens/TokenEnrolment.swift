@@ -32,14 +32,14 @@ package struct TokenEnrolment: Sendable {
                 reason: "the token has expired, or the clock of this host is wrong",
                 remedy: "check the clock, and make a new one with pipamctl cluster token")
         }
-        guard try data.subdirectory(ClusterDirectory.ownFolder) == nil else {
+        guard try data.subdirectory(ClusterDirectory.localFolder) == nil else {
             throw .refused(
                 reason: "this host has founded a cluster of its own in \(data.path)",
                 remedy: "set cluster.directory = \"\", and run pipam reset")
         }
         let identity = try NodeIdentity.loadOrCreate(in: data, nowSeconds: nowSeconds)
         if let cluster = identity.cluster, cluster != token.cluster {
-            throw NodeIdentity.foreign(cluster, token.cluster, data.path)
+            throw NodeIdentity.wrongClusterError(cluster, token.cluster, data.path)
         }
         let key = try Self.newKey()
         let request = try AdmissionRequest(
@@ -55,7 +55,7 @@ package struct TokenEnrolment: Sendable {
     package func beginRenewal(nowSeconds: Int64) throws(OperationError) -> Pending? {
         guard let identity = try NodeIdentity.read(in: data), let cluster = identity.cluster,
             let credentials = try CredentialFiles.read(in: data),
-            CertificatePolicy().isDue(
+            CertificatePolicy().needsRenewal(
                 credentials.certificate,
                 issuedBy: credentials.caCertificates.first(
                     where: credentials.certificate.isIssued(by:)),
@@ -102,7 +102,7 @@ package struct TokenEnrolment: Sendable {
         try data.replace(ClusterView.fileName, with: view.octets)
         // Read again: the agent may have counted a start meanwhile.
         var identity = try NodeIdentity.read(in: data) ?? pending.identity
-        try identity.enter(grant.cluster, in: data)
+        try identity.recordCluster(grant.cluster, in: data)
         return identity
     }
 
@@ -126,22 +126,22 @@ package struct TokenEnrolment: Sendable {
     /// Stores the CA that a full member was given, so that this host can sign too.
     package func storeCA(_ octets: [UInt8]) throws(OperationError) {
         guard case .authority(let handover) = EnrolmentAnswer(octets: octets),
-            handover.document.objection == nil,
+            handover.document.validationError == nil,
             let identity = try NodeIdentity.read(in: data),
             identity.cluster == handover.document.cluster,
             let key = try? PrivateKey(pem: handover.key),
-            CAKeys.isOf(handover.key, handover.document.issuer)
+            CAKeys.keyMatches(handover.key, handover.document.issuer)
         else {
             throw .refused(
                 reason: "the member sent a CA that is not this cluster's",
                 remedy: "report this as a bug in pipam")
         }
-        let shared = try data.makeSubdirectory(ClusterDirectory.ownFolder)
+        let shared = try data.makeSubdirectory(ClusterDirectory.localFolder)
         try shared.replace(CAKeys.currentName, with: Array(key.pem.utf8))
         try shared.replace(
-            EnrolmentSurvey.bundleName, with: Array(handover.document.bundle.utf8))
+            EnrolmentState.bundleName, with: Array(handover.document.bundle.utf8))
         let folder = try shared.makeSubdirectory(PublishedNode.folder)
-        for node in handover.nodes where node.objection == nil {
+        for node in handover.nodes where node.validationError == nil {
             try folder.replace(PublishedNode.fileName(of: node.node), with: node.octets)
         }
         // The document comes last: without it, the other files do not count.
@@ -157,7 +157,7 @@ package struct TokenEnrolment: Sendable {
             let publicKey = try? pending.key.publicKey, certificate.publicKey == publicKey,
             certificate.uris == [pending.uri.text],
             caCertificates.contains(where: certificate.isIssued),
-            grant.nodes.allSatisfy({ $0.objection == nil })
+            grant.nodes.allSatisfy({ $0.validationError == nil })
         else {
             throw .refused(
                 reason: "the member's answer is not for this node",

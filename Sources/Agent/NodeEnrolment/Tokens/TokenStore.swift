@@ -8,9 +8,9 @@ package import OpenSSL
 package struct TokenStore: Sendable {
     /// Why a request is refused. The sender is told no more than this.
     package enum Refusal: String, Error, Equatable, Sendable {
-        /// Never issued, expired, already used, or blocked after wrong seals.
+        /// Never issued, expired, already used, or blocked after wrong HMACs.
         case unknown = "the token is not known here, has expired or was used"
-        /// The seal is not made with the token's secret.
+        /// The HMAC is not made with the token's secret.
         case forged = "the request was not made with this token"
         /// The request names another cluster.
         case otherCluster = "the request is for another cluster"
@@ -18,20 +18,19 @@ package struct TokenStore: Sendable {
         case notWitness = "the token is for a witness; set cluster.role = \"witness\" on that host"
     }
 
-    /// The most valid tokens at one time.
-    package static let maximumOpen = 16
+    package static let maximumValidTokens = 16
     /// How many requests with a wrong HMAC invalidate a token.
     package static let maximumFailures = 5
 
     private struct Entry {
         let cluster: ClusterID
-        let sealingKey: [UInt8]
+        let hmacKey: [UInt8]
         let expiresSeconds: UInt64
         /// Only a witness may join with it.
         let isForWitness: Bool
         var failures = 0
         /// The digest of the one request that it was used for.
-        var usedFor: [UInt8]?
+        var usedByRequestDigest: [UInt8]?
     }
 
     private var entries: [[UInt8]: Entry] = [:]
@@ -48,9 +47,10 @@ package struct TokenStore: Sendable {
         isForWitness: Bool = false
     ) throws(OperationError) -> JoinToken {
         dropExpired(nowSeconds)
-        guard entries.count < Self.maximumOpen else {
+        guard entries.count < Self.maximumValidTokens else {
             throw .refused(
-                reason: "\(Self.maximumOpen) join tokens are still unused, which is the limit",
+                reason:
+                    "\(Self.maximumValidTokens) join tokens are still unused, which is the limit",
                 remedy: "use one of them, or wait until some have expired")
         }
         guard (1...MemberAddress.maximumCount).contains(addresses.count) else {
@@ -64,7 +64,7 @@ package struct TokenStore: Sendable {
             expiresSeconds: nowSeconds + lifetimeSeconds,
             secret: RandomOctets.make(JoinToken.secretOctets))
         entries[token.identifier] = Entry(
-            cluster: cluster, sealingKey: token.sealingKey, expiresSeconds: token.expiresSeconds,
+            cluster: cluster, hmacKey: token.hmacKey, expiresSeconds: token.expiresSeconds,
             isForWitness: isForWitness)
         return token
     }
@@ -76,7 +76,7 @@ package struct TokenStore: Sendable {
     ) throws(Refusal) {
         dropExpired(nowSeconds)
         guard var entry = entries[request.tokenIdentifier] else { throw .unknown }
-        guard request.isSealed(by: entry.sealingKey) else {
+        guard request.hasValidHMAC(key: entry.hmacKey) else {
             entry.failures += 1
             entries[request.tokenIdentifier] =
                 entry.failures < Self.maximumFailures ? entry : nil
@@ -85,8 +85,10 @@ package struct TokenStore: Sendable {
         guard request.uri.cluster == entry.cluster else { throw .otherCluster }
         guard !entry.isForWitness || request.role == .witness else { throw .notWitness }
         let digest = SHA256Digest.of(request.octets)
-        guard entry.usedFor == nil || entry.usedFor == digest else { throw .unknown }
-        entry.usedFor = digest
+        guard entry.usedByRequestDigest == nil || entry.usedByRequestDigest == digest else {
+            throw .unknown
+        }
+        entry.usedByRequestDigest = digest
         entries[request.tokenIdentifier] = entry
     }
 

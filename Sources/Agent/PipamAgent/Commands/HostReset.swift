@@ -34,13 +34,13 @@ package struct HostReset {
             && MemberRoster.read(in: files.data)?.members.contains { (node ?? $0.node) == $0.node }
                 != false
         unit = AgentUnit(running: loaded)
-        if files.unfinished == nil || isAlone && files.unfinished != .founding {
+        if files.unfinishedReset == nil || isAlone && files.unfinishedReset != .founding {
             plan = try ResetPlan(await survey(), isAlone: isAlone, areOthersLost: areOthersLost)
         }
-        try files.checkRoom()
+        try files.checkFreeSpace()
         if unit == nil { try checkIsStopped() }
         // A name or address that enrolment refuses must not leave the host without an identity.
-        if files.place != nil {
+        if files.clusterDirectory != nil {
             _ = try Enrolment.request(configuration, options: .init(), nowSeconds: Self.now)
         }
     }
@@ -49,16 +49,16 @@ package struct HostReset {
     package var steps: [String] {
         var lines = unit == nil ? [] : ["Restart the agent, which interrupts DNS on this host."]
         guard let plan else {
-            return lines + ["Finish putting this host's state aside in \(files.asidePath)."]
+            return lines + ["Finish putting this host's state aside in \(files.archivePath)."]
         }
-        lines.append("Put this host's state aside in \(files.asidePath).")
+        lines.append("Put this host's state aside in \(files.archivePath).")
         switch plan.outcome {
         case .joins:
             lines.append("Join the cluster as a new member, which gets the state from the others.")
         case .beginsAnew:
             lines.append("Begin with an empty state, since this is the last member.")
         case .founds:
-            if let place = files.place {
+            if let place = files.clusterDirectory {
                 lines.append("Put the cluster's CA aside in \(place.path)/\(FormerCluster.folder).")
             }
             lines.append("Found a new cluster with an empty state.")
@@ -137,7 +137,7 @@ package struct HostReset {
             let found = await ResetSurvey(files, configuration, nowSeconds: Self.now)
             let plan = try ResetPlan(found, isAlone: isAlone, areOthersLost: areOthersLost)
             guard plan.outcome == shown.outcome, plan.isBesideOthers == shown.isBesideOthers,
-                files.unfinished == self.files.unfinished,
+                files.unfinishedReset == self.files.unfinishedReset,
                 files.identity?.node == self.files.identity?.node
             else {
                 throw .refused(
@@ -165,19 +165,21 @@ package struct HostReset {
     }
 
     private var joinsByToken: Bool {
-        guard files.place == nil, plan?.outcome != .founds else { return false }
+        guard files.clusterDirectory == nil, plan?.outcome != .founds else { return false }
         return plan?.outcome == .joins || configuration.cluster.directory == .none
     }
 
     private var isOfOtherCluster: Bool { files.identity?.cluster != files.cluster }
 
     /// Without the identity, nobody can open the log.
-    private var getsBackup: Bool { hasState && files.identity != nil || files.unfinished != nil }
+    private var getsBackup: Bool {
+        hasState && files.identity != nil || files.unfinishedReset != nil
+    }
 
-    private var backupPath: String { "\(files.asidePath)/\(FormerCluster.backupName)" }
+    private var backupPath: String { "\(files.archivePath)/\(FormerCluster.backupName)" }
 
     private func checkIsStopped() throws(OperationError) {
-        guard FormerCluster.isInUse(files.data) else { return }
+        guard FormerCluster.isAgentRunning(files.data) else { return }
         throw .refused(
             reason: "an agent that systemd did not start runs on \(files.data.path)",
             remedy: "stop it, and try again")

@@ -192,7 +192,8 @@ struct LocalAgent: Sendable {
                 $0.lastSuccessSeconds = WallClock.nowSeconds()
             }
             collection.completeHosts(from: await stateStore.read(\.hosts))
-            let outcome = try await proposer.propose(Findings(collection), assignment: .everything)
+            let outcome = try await proposer.propose(
+                Observations(collection), assignment: .everything)
             parts.updateSource { $0.problems += outcome.problems }
             return nil
         } catch let error as ProxmoxError {

@@ -65,7 +65,7 @@ struct WebRenewal: Service {
         }
         let cluster =
             ClusterDirectory.configured(configuration.cluster.directory)?.path
-            ?? "\(configuration.dataDirectory)/\(ClusterDirectory.ownFolder)"
+            ?? "\(configuration.dataDirectory)/\(ClusterDirectory.localFolder)"
         var paths = ClusterAccess.hostCertificateNames.map { "\(root)/local/\($0)" }
         paths.append(configuration.proxmox.caFile ?? "\(root)/pve-root-ca.pem")
         paths.append("\(cluster)/\(ClusterDocument.fileName)")

@@ -30,14 +30,14 @@ struct ClusterChangeWatch: Service {
     func check() throws(ClusterChanged) {
         let configuration = cluster.configuration
         guard let own = cluster.current?.cluster,
-            let named = FormerCluster.named(for: configuration), named != own,
+            let named = FormerCluster.sharedClusterID(for: configuration), named != own,
             let place = ClusterDirectory.configured(configuration.cluster.directory)
         else {
             parts.set([], of: .sharedDirectory)
             return
         }
         guard let data = try? DataDirectory.open(configuration.dataDirectory),
-            FormerCluster.stays(cluster.identity.node, in: data, at: place)
+            FormerCluster.staysInLocalCluster(cluster.identity.node, in: data, at: place)
         else { throw ClusterChanged(cluster: named) }
         parts.set([.twoClusters(directory: place.path, of: "\(named)")], of: .sharedDirectory)
     }

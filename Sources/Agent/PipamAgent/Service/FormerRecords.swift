@@ -41,7 +41,9 @@ struct FormerRecords {
             } catch {
                 logger.warning("cannot make a backup of the former cluster: \(error)")
                 // `pipam reset` is also the remedy for a log that cannot be read.
-                guard !FileContent.exists("\(folder)/\(FormerCluster.resetMark)") else { continue }
+                guard !FileContent.exists("\(folder)/\(FormerCluster.resetMarkerName)") else {
+                    continue
+                }
                 notices.append((folder, .formerStateNotSaved(in: folder, reason: "\(error)")))
             }
         }
@@ -92,7 +94,7 @@ struct FormerRecords {
             set.presentations.map { "\(key.owner) \(set.ttlSeconds) IN \(key.type) \($0)\n" }
         }
         // `pipam reset` has said what becomes of the state.
-        let isReset = FileContent.exists("\(folder)/\(FormerCluster.resetMark)")
+        let isReset = FileContent.exists("\(folder)/\(FormerCluster.resetMarkerName)")
         let cause = isReset ? "pipam reset" : "this host joined a Proxmox cluster"
         if !lines.isEmpty, !isReset {
             try directory.replace(Self.listName, with: Array(lines.joined().utf8))

@@ -6,7 +6,7 @@ package struct ARPFrame: Hashable, Sendable {
     package let sender: IPAddress
     package let mac: MACAddress
     /// The address that a reply goes to; `nil` in a request or announcement, which are not proxied.
-    package let asker: IPAddress?
+    package let replyTarget: IPAddress?
 
     /// The octets that are read: the Ethernet header and the packet.
     static let octets = 42
@@ -23,6 +23,6 @@ package struct ARPFrame: Hashable, Sendable {
         let target = IPAddress.v4(IPv4Address(bits: UInt32(truncatingIfNeeded: number)))
         self.sender = sender
         self.mac = mac
-        asker = operation == 2 && target != sender ? target : nil
+        replyTarget = operation == 2 && target != sender ? target : nil
     }
 }

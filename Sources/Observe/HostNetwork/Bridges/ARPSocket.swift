@@ -41,7 +41,7 @@ final class ARPSocket {
     }
 
     /// Sends an ARP request from the link's MAC address: unicast to `mac`, or broadcast if `nil`.
-    func ask(_ request: ARPRequest, of mac: MACAddress?) throws(HostNetworkError) {
+    func sendRequest(_ request: ARPRequest, of mac: MACAddress?) throws(HostNetworkError) {
         var octets = [UInt8](repeating: 0, count: 6)
         guard pipam_port_address(descriptor, &octets) == 0,
             let own = MACAddress(octets: octets[...]), let all = MACAddress(bits: (1 << 48) - 1)

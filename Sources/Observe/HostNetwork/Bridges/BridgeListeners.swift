@@ -6,45 +6,45 @@ import Inventory
 final class BridgeListeners {
     /// The most bridges that are listened on, and the most uplinks.
     static let bridgeLimit = 256
-    /// The most frames that are read from one socket in a turn, and about the most from all. The
+    /// The most frames that are read from one socket in a poll, and about the most from all. The
     /// kernel drops what is too much.
-    private static let framesInTurn = (each: 4_096, all: 32_768)
+    private static let framesPerPoll = (each: 4_096, all: 32_768)
     /// The least time between reads of the sockets: every other pass of the observer's 1 s loop.
     private static let interval = Duration.milliseconds(1_500)
 
     private var sockets: [String: ARPSocket] = [:]
     private var uplinks: [Uplink: UplinkSocket] = [:]
-    private var fromGuests: [String: Set<BridgeSighting>] = [:]
+    private var sightingsFromGuests: [String: Set<BridgeSighting>] = [:]
     private var nextRead = ContinuousClock.now
-    private var names: [String] = []
+    private var bridgeNames: [String] = []
     /// The ARP senders from the latest read that found any, keyed by bridge.
-    private(set) var heard: [String: [BridgeSighting]] = [:]
+    private(set) var sightings: [String: [BridgeSighting]] = [:]
     /// Why a bridge is not listened on; `nil` if all are.
     private(set) var problem: String?
 
-    /// Listens on the ordered bridges, and on no others. Returns whether something was heard.
+    /// Listens on the requested bridges, and on no others. Returns whether something was heard.
     ///
     /// - Parameter scanner: the sender of a scan, whose answers are reported with the scan alone.
-    func turn(
-        _ orders: BridgeOrders, in table: LinkTable, scanner: IPAddress?,
+    func poll(
+        _ request: BridgeRequest, in table: LinkTable, scanner: IPAddress?,
         at now: ContinuousClock.Instant
     ) -> Bool {
-        guard now >= nextRead || orders.bridges != names else { return false }
+        guard now >= nextRead || request.bridges != bridgeNames else { return false }
         nextRead = now + Self.interval
-        names = orders.bridges
-        let bridges = names.compactMap { table[$0] }.filter { $0.owner == nil }
+        bridgeNames = request.bridges
+        let bridges = bridgeNames.compactMap { table[$0] }.filter { $0.owner == nil }
         // Open vSwitch hands the host's frames to internal ports, and the bridge's own may be down.
         open(bridges + bridges.flatMap(table.exits).filter { $0.kind == .port && $0.owner == nil })
-        open(orders.hearsAllVLANs ? bridges.flatMap(table.uplinks) : [])
+        open(request.capturesAllVLANs ? bridges.flatMap(table.uplinks) : [])
         let count = max(1, sockets.count + uplinks.count)
-        let limit = min(Self.framesInTurn.each, Self.framesInTurn.all / count)
-        var found = fromGuests
-        fromGuests = [:]
+        let limit = min(Self.framesPerPoll.each, Self.framesPerPoll.all / count)
+        var found = sightingsFromGuests
+        sightingsFromGuests = [:]
         func add(_ frame: ARPFrame, on bridge: String, wasTagged: Bool, vlan: VLANID?) {
-            guard frame.asker == nil || frame.asker != scanner else { return }
+            guard frame.replyTarget == nil || frame.replyTarget != scanner else { return }
             found[bridge, default: []].insert(
                 BridgeSighting(
-                    frame.sender, mac: frame.mac, isReply: frame.asker != nil,
+                    frame.sender, mac: frame.mac, isReply: frame.replyTarget != nil,
                     wasTagged: wasTagged, vlan: vlan))
         }
         for (name, socket) in sockets {
@@ -57,12 +57,12 @@ final class BridgeListeners {
             socket.read(upTo: limit) { add($0, on: uplink.bridge, wasTagged: false, vlan: $1) }
         }
         guard !found.isEmpty else { return false }
-        heard = found.mapValues { Array($0) }
+        sightings = found.mapValues { Array($0) }
         return true
     }
 
-    /// Makes the next call of `turn` read the sockets, even if the interval has not passed.
-    func readInNextTurn() { nextRead -= Self.interval }
+    /// Makes the next call of `poll` read the sockets, even if the interval has not passed.
+    func forceNextRead() { nextRead -= Self.interval }
 
     /// Adds a frame from a VM of this host. The bridge's socket gets only broadcasts, and only
     /// those in the host's own VLANs.
@@ -72,15 +72,16 @@ final class BridgeListeners {
         _ frame: ARPFrame, tag: VLANID?, from nic: BridgeSighting.NIC, attached port: Attachment
     ) {
         guard let bridge = port.bridge,
-            (fromGuests[bridge]?.count ?? 0) < Self.framesInTurn.each
+            (sightingsFromGuests[bridge]?.count ?? 0) < Self.framesPerPoll.each
         else { return }
         if let tag, port.vlan != nil, !port.trunks.contains(where: { $0.contains(tag.number) }) {
             return
         }
         let vlan = tag ?? port.vlan
-        fromGuests[bridge, default: []].insert(
+        sightingsFromGuests[bridge, default: []].insert(
             BridgeSighting(
-                frame.sender, mac: frame.mac, isReply: frame.asker != nil, vlan: vlan, nic: nic))
+                frame.sender, mac: frame.mac, isReply: frame.replyTarget != nil, vlan: vlan,
+                nic: nic))
     }
 
     private func open(_ wanted: [Uplink]) {

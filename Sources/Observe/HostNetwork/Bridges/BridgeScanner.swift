@@ -1,93 +1,97 @@
 import Bridging
 import Inventory
 
-/// Runs the ARP scans that the agent orders, one at a time and rate-limited. Checks that the sender
-/// is the host's own address in the targets' network, unless the requests go to single MAC
+/// Runs the ARP scans that the agent requests, one at a time and rate-limited. Checks that the
+/// sender is the host's own address in the targets' network, unless the requests go to single MAC
 /// addresses on a guest's port. Only one thread may use it.
 final class BridgeScanner {
-    private struct Running {
-        let order: BridgeOrders.Scan
+    private struct ActiveScan {
+        let request: BridgeRequest.Scan
         let socket: ARPSocket
-        /// The targets that are yet to be asked.
-        var rest: ArraySlice<BridgeOrders.Scan.Target>
+        var remainingTargets: ArraySlice<BridgeRequest.Scan.Target>
         var answers: Set<BridgeSighting> = []
     }
 
     /// The pause between ARP requests, which gives about 100 a second.
-    private static let pause = Duration.milliseconds(10)
+    private static let requestInterval = Duration.milliseconds(10)
     /// How long the last request may take to be answered. Linux as a proxy waits up to 0.8 s.
     private static let timeout = Duration.seconds(1)
     /// How long after a scan its answers may still wait in the sockets of `BridgeListeners`.
-    private static let afterglow = Duration.seconds(3)
-    private static let answerLimit = 4 * BridgeOrders.Scan.targetLimit
+    private static let lateReplyWindow = Duration.seconds(3)
+    private static let answerLimit = 4 * BridgeRequest.Scan.targetLimit
 
-    private var running: Running?
-    private var last: (order: BridgeOrders.Scan, turn: ContinuousClock.Instant)?
-    /// When `turn` has something to do; `nil` if no scan is under way.
-    private(set) var nextTurn: ContinuousClock.Instant?
+    private var activeScan: ActiveScan?
+    private var lastScan: (request: BridgeRequest.Scan, activeAt: ContinuousClock.Instant)?
+    /// When `advance` has something to do; `nil` if no scan is under way.
+    private(set) var nextDeadline: ContinuousClock.Instant?
     /// The replies or the error of the last finished scan.
-    private(set) var result: ScanAnswers?
+    private(set) var result: ARPScanResult?
 
     /// The sender of a scan that is under way, or has just ended.
     func sender(at now: ContinuousClock.Instant) -> IPAddress? {
-        last.flatMap { now < $0.turn + Self.afterglow ? $0.order.sender : nil }
+        lastScan.flatMap { now < $0.activeAt + Self.lateReplyWindow ? $0.request.sender : nil }
     }
 
-    /// Begins or continues the scan that is ordered. Returns whether it has just ended.
-    func turn(_ order: BridgeOrders.Scan?, on host: HostModel, at now: ContinuousClock.Instant)
+    /// Begins or continues the scan that is requested. Returns whether it has just ended.
+    func advance(
+        _ request: BridgeRequest.Scan?, on host: HostModel, at now: ContinuousClock.Instant
+    )
         -> Bool
     {
-        guard let order else {
-            running = nil
-            nextTurn = nil
+        guard let request else {
+            activeScan = nil
+            nextDeadline = nil
             return false
         }
         do throws(HostNetworkError) {
-            if order.number != last?.order.number {
-                last = (order, now)
-                nextTurn = now
-                running = try Self.begin(order, on: host)
+            if request.id != lastScan?.request.id {
+                lastScan = (request, now)
+                nextDeadline = now
+                activeScan = try Self.begin(request, on: host)
             }
-            guard let due = nextTurn, now >= due else { return false }
-            last = (order, now)
-            guard try !proceed(at: now) else { return false }
-            result = ScanAnswers(
-                number: order.number, answers: Array(running?.answers ?? []), problem: "")
+            guard let due = nextDeadline, now >= due else { return false }
+            lastScan = (request, now)
+            guard try !sendNextRequest(at: now) else { return false }
+            result = ARPScanResult(
+                id: request.id, answers: Array(activeScan?.answers ?? []), problem: "")
         } catch {
-            result = ScanAnswers(number: order.number, answers: [], problem: "\(error)")
+            result = ARPScanResult(id: request.id, answers: [], problem: "\(error)")
         }
-        running = nil
-        nextTurn = nil
+        activeScan = nil
+        nextDeadline = nil
         return true
     }
 
-    private static func begin(_ order: BridgeOrders.Scan, on host: HostModel)
-        throws(HostNetworkError) -> Running
+    private static func begin(_ request: BridgeRequest.Scan, on host: HostModel)
+        throws(HostNetworkError) -> ActiveScan
     {
-        if let port = host.table[order.link]?.guestPort {
-            guard order.targets.allSatisfy({ $0.mac != nil }),
+        if let port = host.table[request.link]?.guestPort {
+            guard request.targets.allSatisfy({ $0.mac != nil }),
                 let socket = try ARPSocket(port.index, isPort: true)
-            else { throw .failed(call: order.link, reason: "a guest's port gets no broadcast") }
-            return Running(order: order, socket: socket, rest: order.targets[...])
+            else { throw .failed(call: request.link, reason: "a guest's port gets no broadcast") }
+            return ActiveScan(
+                request: request, socket: socket, remainingTargets: request.targets[...])
         }
-        let isOwn = host.ownAddresses[order.link]?.contains { own in
-            own.address == order.sender
-                && order.targets.allSatisfy { own.network.contains($0.address) }
+        let isOwn = host.ownAddresses[request.link]?.contains { own in
+            own.address == request.sender
+                && request.targets.allSatisfy { own.network.contains($0.address) }
         }
-        guard isOwn ?? false, let link = host.table[order.link],
+        guard isOwn ?? false, let link = host.table[request.link],
             let socket = try ARPSocket(link.index)
-        else { throw .failed(call: order.link, reason: "it has no address in the network to scan") }
-        return Running(order: order, socket: socket, rest: order.targets[...])
+        else {
+            throw .failed(call: request.link, reason: "it has no address in the network to scan")
+        }
+        return ActiveScan(request: request, socket: socket, remainingTargets: request.targets[...])
     }
 
     /// Reads answers, and sends the next request. Returns `false` if there is none left.
-    private func proceed(at now: ContinuousClock.Instant) throws(HostNetworkError) -> Bool {
-        guard var scan = running.take() else { return false }
-        defer { running = scan }
-        let order = scan.order
+    private func sendNextRequest(at now: ContinuousClock.Instant) throws(HostNetworkError) -> Bool {
+        guard var scan = activeScan.take() else { return false }
+        defer { activeScan = scan }
+        let request = scan.request
         let socket = scan.socket
         let add = { (frame: ARPFrame) in
-            guard order.targets.contains(where: { $0.address == frame.sender }),
+            guard request.targets.contains(where: { $0.address == frame.sender }),
                 scan.answers.count < Self.answerLimit
             else { return }
             scan.answers.insert(BridgeSighting(frame.sender, mac: frame.mac, isReply: true))
@@ -96,16 +100,16 @@ final class BridgeScanner {
             socket.readFromGuest(upTo: Self.answerLimit, add)
         } else {
             socket.read(upTo: Self.answerLimit) { frame, wasTagged in
-                if !wasTagged, frame.asker == order.sender { add(frame) }
+                if !wasTagged, frame.replyTarget == request.sender { add(frame) }
             }
         }
-        guard let target = scan.rest.popFirst() else { return false }
-        if target.address != order.sender {
+        guard let target = scan.remainingTargets.popFirst() else { return false }
+        if target.address != request.sender {
             let tag = socket.isPort ? target.tag : nil
-            let request = ARPRequest(sender: order.sender, target: target.address, tag: tag)
-            try socket.ask(request, of: target.mac)
+            let arp = ARPRequest(sender: request.sender, target: target.address, tag: tag)
+            try socket.sendRequest(arp, of: target.mac)
         }
-        nextTurn = now + (scan.rest.isEmpty ? Self.timeout : Self.pause)
+        nextDeadline = now + (scan.remainingTargets.isEmpty ? Self.timeout : Self.requestInterval)
         return true
     }
 }

@@ -39,7 +39,7 @@ package struct BridgeSighting: Hashable, Sendable {
 }
 
 /// The agent's instructions to the observer: which bridges to listen on for ARP, and what to scan.
-package struct BridgeOrders: Hashable, Sendable {
+package struct BridgeRequest: Hashable, Sendable {
     /// An ARP scan: one request for each target, in their order.
     package struct Scan: Hashable, Sendable {
         /// An address to ask for.
@@ -58,7 +58,7 @@ package struct BridgeOrders: Hashable, Sendable {
         }
 
         /// The scan's ID, so that the observer runs each scan once.
-        package let number: UInt64
+        package let id: UInt64
         /// A link with an address of the host, or a guest's port, where all targets need a MAC
         /// address.
         package let link: String
@@ -76,7 +76,7 @@ package struct BridgeOrders: Hashable, Sendable {
         }
 
         package init(number: UInt64, link: String, sender: IPAddress, targets: [Target]) {
-            self.number = number
+            self.id = number
             self.link = link
             self.sender = sender
             self.targets = targets
@@ -87,20 +87,20 @@ package struct BridgeOrders: Hashable, Sendable {
     package var bridges: [String] = []
     package var scan: Scan?
     /// Whether to listen for router advertisements, on all links of guests.
-    package var hearsRouters = false
+    package var capturesRouterAdvertisements = false
     /// Whether to listen on the uplinks of those `bridges` that are VLAN aware.
-    package var hearsAllVLANs = false
+    package var capturesAllVLANs = false
 
     /// The most names in `bridges`.
     package static let nameLimit = 8_192
 
-    /// Creates empty orders: no listening and no scan.
+    /// Creates an empty request: no listening and no scan.
     package init() {}
 }
 
 /// The result of an ARP scan: who replied, or why it failed.
-package struct ScanAnswers: Hashable, Sendable {
-    package let number: UInt64
+package struct ARPScanResult: Hashable, Sendable {
+    package let id: UInt64
     package let answers: [BridgeSighting]
     /// Why the scan failed; empty if it succeeded.
     package let problem: String

@@ -16,7 +16,7 @@ final class FileEvents {
         IN_MOVED_TO | IN_MOVED_FROM | IN_CLOSE_WRITE | IN_DELETE | IN_ONLYDIR)
     /// The inotify events after which watches must be added again: a folder or its file system is
     /// gone, or events were lost.
-    private static let ends = UInt32(IN_IGNORED | IN_UNMOUNT | IN_Q_OVERFLOW)
+    private static let watchEndedMask = UInt32(IN_IGNORED | IN_UNMOUNT | IN_Q_OVERFLOW)
 
     init() { descriptor = inotify_init1(Int32(IN_NONBLOCK) | Int32(IN_CLOEXEC)) }
 
@@ -39,7 +39,7 @@ final class FileEvents {
             var rest = buffer[..<count]
             // Number, mask, cookie and the length of the name, which follows (inotify(7)).
             while let mask = rest.u32(at: 4), let length = rest.u32(at: 12) {
-                if mask & Self.ends != 0 { folders = [] }
+                if mask & Self.watchEndedMask != 0 { folders = [] }
                 rest = rest.dropFirst(16 + Int(length))
             }
         }

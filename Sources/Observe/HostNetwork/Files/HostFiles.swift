@@ -36,12 +36,11 @@ package struct HostFiles: Sendable {
     }
 
     /// Where Open vSwitch describes its bridges; the socket exists only while it runs.
-    var switchDatabase: SwitchDatabase {
-        SwitchDatabase(path: "\(root)/run/openvswitch/db.sock")
+    var ovsDatabase: OVSDatabase {
+        OVSDatabase(path: "\(root)/run/openvswitch/db.sock")
     }
 
-    /// Whether Open vSwitch runs.
-    var hasSwitch: Bool { exists(switchDatabase.path) }
+    var isOVSRunning: Bool { exists(ovsDatabase.path) }
 
     // MARK: Running guests
 
@@ -49,12 +48,12 @@ package struct HostFiles: Sendable {
     /// or the process in a VM's PID file is alive.
     package func hasProcesses(_ vmid: UInt32, _ kind: Guest.Kind) -> Bool {
         switch kind {
-        case .lxc: isPopulated("lxc/\(vmid)")
-        case .qemu: isPopulated("qemu.slice/\(vmid).scope") || runsByFile(vmid)
+        case .lxc: isCgroupPopulated("lxc/\(vmid)")
+        case .qemu: isCgroupPopulated("qemu.slice/\(vmid).scope") || isPIDFileProcessAlive(vmid)
         }
     }
 
-    private func isPopulated(_ group: String) -> Bool {
+    private func isCgroupPopulated(_ group: String) -> Bool {
         guard let events = read("\(root)/sys/fs/cgroup/\(group)/cgroup.events") else {
             return false
         }
@@ -65,7 +64,7 @@ package struct HostFiles: Sendable {
 
     /// Whether the process in the VM's PID file is alive and has this VMID on its command line. The
     /// file may be stale, and the PID reused.
-    private func runsByFile(_ vmid: UInt32) -> Bool {
+    private func isPIDFileProcessAlive(_ vmid: UInt32) -> Bool {
         guard let file = read("\(root)/run/qemu-server/\(vmid).pid"),
             let process = Int32(String(decoding: file.prefix { $0 >= 0x30 }, as: UTF8.self)),
             let command = read("\(root)/proc/\(process)/cmdline")

@@ -7,8 +7,7 @@ import ProxmoxGuests
 /// While the files are missing, as for some seconds whenever pve-cluster restarts, everything stays
 /// as it was last seen: an empty directory does not mean that there are no guests.
 struct GuestFiles {
-    /// A guest of this host.
-    struct Own: Hashable {
+    struct LocalGuest: Hashable {
         let entry: GuestList.Entry
         let settings: [String: String]
         /// What Proxmox's IPAM gave its interfaces, by key.
@@ -20,22 +19,20 @@ struct GuestFiles {
         /// Guests of this host that are new, changed or gone.
         var guests: Set<UInt32> = []
         /// Guests of other hosts that are new, changed or moved, if `poll` was asked for them.
-        var others: Set<UInt32> = []
-        /// `places` changed.
-        var changesPlaces = false
-        /// The zones of vnets changed.
-        var changesZones = false
+        var remoteGuests: Set<UInt32> = []
+        var haveLocationsChanged = false
+        var haveZonesChanged = false
         /// The subnets of SDN changed, or the entries of its IPAM.
-        var changesSDN = false
+        var hasSDNChanged = false
     }
 
     /// The host's name among the nodes; `nil` before it could be read.
     private(set) var node: String?
     /// This host's guests, by VMID.
-    private(set) var own: [UInt32: Own] = [:]
+    private(set) var localGuests: [UInt32: LocalGuest] = [:]
     /// The guests of other hosts, by VMID; `nil` if the last poll was not asked for them.
-    private(set) var others: [UInt32: GuestList.Entry]?
-    private(set) var places = GuestPlaces(nodes: [:], isCertain: false)
+    private(set) var remoteGuests: [UInt32: GuestList.Entry]?
+    private(set) var locations = GuestLocations(nodes: [:], hasQuorum: false)
     private(set) var groups = GuestGroups()
     private var assigned = AssignedAddresses()
     private(set) var sdn = SDNFiles()
@@ -49,9 +46,9 @@ struct GuestFiles {
     private var isListBehind = false
     /// Guests that are missing from the last list only. They count as gone if the next list lacks
     /// them too, since a list made while a file is moved may lack a guest.
-    private var doubtful: Set<UInt32> = []
+    private var missingOnce: Set<UInt32> = []
     /// When Proxmox's IPAM was first seen without addresses that a guest still has here, by VMID.
-    private var releases: [UInt32: ContinuousClock.Instant] = [:]
+    private var ipamReleaseTimes: [UInt32: ContinuousClock.Instant] = [:]
     /// Proxmox releases a guest's addresses just before it destroys the guest. They stay this long,
     /// so that such a guest ends with its addresses, as any other does.
     private static let releaseDelay = Duration.seconds(3)
@@ -67,11 +64,12 @@ struct GuestFiles {
             problem = "\(files.clusterRoot) is not mounted; see systemctl status pve-cluster"
             return Changes()
         }
-        let isAsIs = problem == nil && withOthers == (others != nil)
+        let isAsIs = problem == nil && withOthers == (remoteGuests != nil)
         // No counter changes when the cluster gets a quorum.
-        let isSettled =
-            isComplete && !isListBehind && doubtful.isEmpty && releases.isEmpty && places.isCertain
-        guard new != versions || !isSettled || !isAsIs else { return Changes() }
+        let isStable =
+            isComplete && !isListBehind && missingOnce.isEmpty && ipamReleaseTimes.isEmpty
+            && locations.hasQuorum
+        guard new != versions || !isStable || !isAsIs else { return Changes() }
         guard let members = files.clusterFile(".members").flatMap({ MemberList($0) }),
             let list = files.clusterFile(".vmlist").flatMap({ GuestList($0) })
         else {
@@ -88,28 +86,29 @@ struct GuestFiles {
         problem = nil
         node = members.node
         // A host that belongs to a cluster and sees none has not reached the others yet.
-        let isCertain = members.isQuorate ?? !files.belongsToCluster
-        let wereDoubtful = doubtful
+        let hasQuorum = members.isQuorate ?? !files.belongsToCluster
+        let wereMissingOnce = missingOnce
         var changes = Changes()
         let formerSDN = sdn
         sdn.read(networks: networks, addresses: addresses)
-        changes.changesSDN = sdn != formerSDN
-        changes.changesPlaces = updatePlaces(of: list, isCertain: isCertain)
+        changes.hasSDNChanged = sdn != formerSDN
+        changes.haveLocationsChanged = updateLocations(of: list, hasQuorum: hasQuorum)
         // Counters that began anew cannot be compared with the former ones.
         let isRestarted = new.start != versions?.start
-        changes.guests = updateOwn(list, on: members.node, files, readsAll: isRestarted)
-        changes.others = updateOthers(
+        changes.guests = updateLocalGuests(list, on: members.node, files, readsAll: isRestarted)
+        changes.remoteGuests = updateRemoteGuests(
             withOthers ? list : nil, besides: members.node, reportsAll: isRestarted)
-        changes.guests.formUnion(own.keys.filter { groups.pools[$0] != self.groups.pools[$0] })
-        changes.changesZones = groups.zones != self.groups.zones
-        let hasNewAddresses = changes.changesZones || assigned != self.assigned
+        changes.guests.formUnion(
+            localGuests.keys.filter { groups.pools[$0] != self.groups.pools[$0] })
+        changes.haveZonesChanged = groups.zones != self.groups.zones
+        let hasNewAddresses = changes.haveZonesChanged || assigned != self.assigned
         self.groups = groups
         self.assigned = assigned
-        let waiting = wereDoubtful.union(releases.keys)
-        let concerned = hasNewAddresses ? Set(own.keys) : changes.guests.union(waiting)
-        releases = releases.filter { own[$0.key] != nil }
+        let waiting = wereMissingOnce.union(ipamReleaseTimes.keys)
+        let concerned = hasNewAddresses ? Set(localGuests.keys) : changes.guests.union(waiting)
+        ipamReleaseTimes = ipamReleaseTimes.filter { localGuests[$0.key] != nil }
         // A guest that has left the list stays as it was, until it is back or gone.
-        for vmid in concerned.subtracting(doubtful)
+        for vmid in concerned.subtracting(missingOnce)
         where updateAssigned(of: vmid, isEdited: changes.guests.contains(vmid), at: now) {
             changes.guests.insert(vmid)
         }
@@ -120,11 +119,11 @@ struct GuestFiles {
 
     /// Reads a guest's configuration now, whatever the list says. Returns whether it has changed.
     mutating func readAgain(_ vmid: UInt32, at files: HostFiles) -> Bool {
-        guard let known = own[vmid], let text = files.configuration(of: vmid, known.entry),
+        guard let known = localGuests[vmid], let text = files.configuration(of: vmid, known.entry),
             !text.isEmpty
         else { return false }
         let settings = GuestConfigurationFile.values(in: text)
-        own[vmid] = Own(
+        localGuests[vmid] = LocalGuest(
             entry: known.entry, settings: settings,
             assigned: assigned(of: settings, known.entry.kind))
         return settings != known.settings
@@ -132,41 +131,41 @@ struct GuestFiles {
 
     /// Updates which node each guest is on, and returns whether that changed. A guest is dropped
     /// only when two lists in a row lack it while the cluster has a quorum.
-    private mutating func updatePlaces(of list: GuestList, isCertain: Bool) -> Bool {
+    private mutating func updateLocations(of list: GuestList, hasQuorum: Bool) -> Bool {
         var nodes = list.entries.mapValues(\.node)
-        let missing = Set(places.nodes.keys.filter { nodes[$0] == nil })
-        for vmid in missing where !isCertain || !doubtful.contains(vmid) {
-            nodes[vmid] = places.nodes[vmid]
+        let missing = Set(locations.nodes.keys.filter { nodes[$0] == nil })
+        for vmid in missing where !hasQuorum || !missingOnce.contains(vmid) {
+            nodes[vmid] = locations.nodes[vmid]
         }
-        doubtful = isCertain ? missing.subtracting(doubtful) : []
-        let new = GuestPlaces(nodes: nodes, isCertain: isCertain)
-        defer { places = new }
-        return new != places
+        missingOnce = hasQuorum ? missing.subtracting(missingOnce) : []
+        let new = GuestLocations(nodes: nodes, hasQuorum: hasQuorum)
+        defer { locations = new }
+        return new != locations
     }
 
     /// Stores the list entries of other hosts' guests, and returns the VMIDs to report.
-    private mutating func updateOthers(
+    private mutating func updateRemoteGuests(
         _ list: GuestList?, besides node: String, reportsAll: Bool
     ) -> Set<UInt32> {
         let new = list?.entries.filter { $0.value.node != node }
-        defer { others = new }
-        return Set((new ?? [:]).filter { reportsAll || others?[$0.key] != $0.value }.keys)
+        defer { remoteGuests = new }
+        return Set((new ?? [:]).filter { reportsAll || remoteGuests?[$0.key] != $0.value }.keys)
     }
 
     /// Looks up a guest's addresses in Proxmox's IPAM. Returns whether they changed.
     private mutating func updateAssigned(
         of vmid: UInt32, isEdited: Bool, at now: ContinuousClock.Instant
     ) -> Bool {
-        let releasedAt = releases.removeValue(forKey: vmid) ?? now
-        guard let guest = own[vmid] else { return false }
+        let releasedAt = ipamReleaseTimes.removeValue(forKey: vmid) ?? now
+        guard let guest = localGuests[vmid] else { return false }
         let given = assigned(of: guest.settings, guest.entry.kind)
         guard given != guest.assigned else { return false }
         let onlyLoses = given.allSatisfy { Set($1).isSubset(of: guest.assigned[$0] ?? []) }
         if onlyLoses, !isEdited, now < releasedAt + Self.releaseDelay {
-            releases[vmid] = releasedAt
+            ipamReleaseTimes[vmid] = releasedAt
             return false
         }
-        own[vmid]?.assigned = given
+        localGuests[vmid]?.assigned = given
         return true
     }
 
@@ -180,13 +179,13 @@ struct GuestFiles {
 
     /// Rereads the changed configurations of this host's guests. Returns the new, changed and
     /// departed VMIDs.
-    private mutating func updateOwn(
+    private mutating func updateLocalGuests(
         _ list: GuestList, on node: String, _ files: HostFiles, readsAll: Bool
     ) -> Set<UInt32> {
         var changed: Set<UInt32> = []
         isComplete = true
         for (vmid, entry) in list.entries where entry.node == node {
-            let known = own[vmid]
+            let known = localGuests[vmid]
             guard readsAll || known?.entry != entry else { continue }
             guard let text = files.configuration(of: vmid, entry) else {
                 // It may have moved since the list was made; the next poll will show.
@@ -195,16 +194,16 @@ struct GuestFiles {
             }
             // An editor empties the file before it writes it anew, which changes the version again.
             guard !text.isEmpty else { continue }
-            let read = Own(
+            let read = LocalGuest(
                 entry: entry, settings: GuestConfigurationFile.values(in: text),
                 assigned: known?.assigned ?? [:])
-            own[vmid] = read
+            localGuests[vmid] = read
             if known?.settings != read.settings || known?.entry.kind != entry.kind {
                 changed.insert(vmid)
             }
         }
-        for vmid in own.keys where places.nodes[vmid] != node {
-            own[vmid] = nil
+        for vmid in localGuests.keys where locations.nodes[vmid] != node {
+            localGuests[vmid] = nil
             changed.insert(vmid)
         }
         return changed
@@ -214,12 +213,12 @@ struct GuestFiles {
 extension GuestFiles {
     /// The report of a guest of another host; `nil` if the guest is gone. Its configuration is read
     /// for this and not kept.
-    func other(_ vmid: UInt32, in files: HostFiles) -> HostFrame? {
-        guard let entry = others?[vmid], let text = files.configuration(of: vmid, entry),
+    func remoteGuestFrame(_ vmid: UInt32, in files: HostFiles) -> HostFrame? {
+        guard let entry = remoteGuests?[vmid], let text = files.configuration(of: vmid, entry),
             !text.isEmpty
         else { return nil }
         let settings = GuestConfigurationFile.values(in: text)
-        return .elsewhere(
+        return .remoteGuest(
             node: entry.node,
             HostGuest(
                 vmid: vmid, kind: entry.kind, settings: settings, pool: groups.pools[vmid],

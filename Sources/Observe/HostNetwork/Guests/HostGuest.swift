@@ -15,7 +15,7 @@ package struct HostGuest: Hashable, Sendable {
     /// Whether it runs. A VM that is paused counts as running.
     package var isRunning: Bool
     /// The interfaces inside a container; `nil` if not known, and for VMs.
-    package var inside: [ObservedInterface]?
+    package var containerInterfaces: [ObservedInterface]?
     /// Each NIC's bridge, VLAN and uplinks, keyed by NIC (`net0`); only NICs that the kernel has.
     package var attachments: [String: Attachment]
     /// The addresses that Proxmox's SDN IPAM assigned, keyed by NIC (`net0`).
@@ -39,7 +39,7 @@ package struct HostGuest: Hashable, Sendable {
         self.settings = settings
         self.pool = pool
         self.isRunning = isRunning
-        self.inside = inside
+        self.containerInterfaces = inside
         self.attachments = attachments
         self.assigned = assigned
         self.neighbours = neighbours
@@ -48,15 +48,15 @@ package struct HostGuest: Hashable, Sendable {
 }
 
 /// Where the guests of the whole cluster are, as the host's copy of Proxmox's files has it.
-package struct GuestPlaces: Hashable, Sendable {
+package struct GuestLocations: Hashable, Sendable {
     /// The node that owns each guest, by VMID.
     package var nodes: [UInt32: String]
     /// The cluster has a quorum, so a VMID that is missing in `nodes` has no guest.
-    package var isCertain: Bool
+    package var hasQuorum: Bool
 
-    /// Creates the map of guests to nodes. Without a quorum, `isCertain` has to be false.
-    package init(nodes: [UInt32: String], isCertain: Bool) {
+    /// Creates the map of guests to nodes. Without a quorum, `hasQuorum` has to be false.
+    package init(nodes: [UInt32: String], hasQuorum: Bool) {
         self.nodes = nodes
-        self.isCertain = isCertain
+        self.hasQuorum = hasQuorum
     }
 }

@@ -12,7 +12,7 @@ struct RunStates {
     }
 
     /// Further checks after a change.
-    private struct Watch {
+    private struct Recheck {
         var dueAt: ContinuousClock.Instant
         /// The pauses after that check.
         var pauses: ArraySlice<Duration>
@@ -20,25 +20,25 @@ struct RunStates {
 
     private var states: [UInt32: State] = [:]
     /// The pending rechecks, keyed by VMID. Few guests have one, while every guest has a state.
-    private var watches: [UInt32: Watch] = [:]
+    private var rechecks: [UInt32: Recheck] = [:]
 
     private static let pauses: [Duration] = [
         .milliseconds(30), .milliseconds(100), .milliseconds(300), .seconds(1), .seconds(3),
     ]
 
     /// When a guest has to be checked again; `nil` if none has.
-    var nextPoll: ContinuousClock.Instant? { watches.values.map(\.dueAt).min() }
+    var nextPoll: ContinuousClock.Instant? { rechecks.values.map(\.dueAt).min() }
 
     func isRunning(_ vmid: UInt32) -> Bool { states[vmid]?.isRunning ?? false }
 
     /// Guests that have to be checked again by now.
     func due(at now: ContinuousClock.Instant) -> [UInt32] {
-        watches.filter { $0.value.dueAt <= now }.map(\.key)
+        rechecks.filter { $0.value.dueAt <= now }.map(\.key)
     }
 
     /// Schedules several rechecks of a guest, after an event about it.
-    mutating func watch(_ vmid: UInt32, from now: ContinuousClock.Instant) {
-        watches[vmid] = Watch(dueAt: now + Self.pauses[0], pauses: Self.pauses.dropFirst())
+    mutating func scheduleRechecks(_ vmid: UInt32, from now: ContinuousClock.Instant) {
+        rechecks[vmid] = Recheck(dueAt: now + Self.pauses[0], pauses: Self.pauses.dropFirst())
     }
 
     /// Records what a check found. Returns true if the guest started or stopped.
@@ -52,10 +52,10 @@ struct RunStates {
         let hasChanged = isRunning != state.isRunning
         state.isRunning = isRunning
         states[vmid] = state
-        if var watch = watches[vmid], watch.dueAt <= now {
+        if var watch = rechecks[vmid], watch.dueAt <= now {
             let pause = watch.pauses.popFirst()
             watch.dueAt = now + (pause ?? .zero)
-            watches[vmid] = pause == nil ? nil : watch
+            rechecks[vmid] = pause == nil ? nil : watch
         }
         return hasChanged
     }
@@ -63,6 +63,6 @@ struct RunStates {
     /// Drops the state of a guest that has left this host.
     mutating func forget(_ vmid: UInt32) {
         states[vmid] = nil
-        watches[vmid] = nil
+        rechecks[vmid] = nil
     }
 }

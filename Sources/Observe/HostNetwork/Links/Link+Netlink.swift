@@ -72,7 +72,7 @@ extension Link.Kind {
 }
 
 /// An interface in another namespace, with its MAC address.
-struct LinkElsewhere: Hashable {
+struct LinkWithMAC: Hashable {
     let index: Int32
     /// The other end of a veth pair, in any namespace.
     let below: Int32

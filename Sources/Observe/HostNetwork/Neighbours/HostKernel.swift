@@ -40,19 +40,19 @@ package enum HostKernel {
     }
 
     /// Whether the kernel's ARP or neighbour discovery for an address still waits for an answer.
-    package static func isAsking(for address: IPAddress) -> Bool {
+    package static func isResolving(for address: IPAddress) -> Bool {
         let open = try? NetlinkSocket().list(neighbours(like: address)) { Neighbour.unanswered($0) }
         return open?.contains(address) ?? false
     }
 
-    private static func neighbours(like address: IPAddress) -> LinkRequest {
-        address.isIPv4 ? .neighbours : .neighboursOfIPv6
+    private static func neighbours(like address: IPAddress) -> NetlinkRequest {
+        address.isIPv4 ? .neighbours : .ipv6Neighbours
     }
 
     /// The MAC address of the host's interface that has `address`; `nil` if none has it, or if
     /// `other` is the host's too, as when two of its NICs are on one segment.
     package static func ownMAC(at address: IPAddress, against other: MACAddress) -> MACAddress? {
-        let links = (try? NetlinkSocket().list(.links) { LinkElsewhere($0) }) ?? []
+        let links = (try? NetlinkSocket().list(.links) { LinkWithMAC($0) }) ?? []
         guard !links.contains(where: { $0.mac == other }),
             let own = addresses().first(where: { $0.address.address == address })
         else { return nil }

@@ -12,11 +12,13 @@ struct Neighbour: Hashable {
 
     /// The states of entries that somebody answered for, lately or a while ago. Entries that were
     /// set by hand or by a routing protocol do not count.
-    private static let seen = UInt16(NUD_REACHABLE | NUD_STALE | NUD_DELAY | NUD_PROBE)
+    private static let answeredStates = UInt16(NUD_REACHABLE | NUD_STALE | NUD_DELAY | NUD_PROBE)
 
     /// Reads the body of an RTM_NEWNEIGH; `nil` for an entry that nobody answered for.
     init?(_ body: ArraySlice<UInt8>) {
-        guard let link = body.i32(at: 4), let state = body.u16(at: 8), state & Self.seen != 0 else {
+        guard let link = body.i32(at: 4), let state = body.u16(at: 8),
+            state & Self.answeredStates != 0
+        else {
             return nil
         }
         var address: IPAddress?

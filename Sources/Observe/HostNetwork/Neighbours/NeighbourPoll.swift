@@ -6,7 +6,7 @@ extension HostModel {
     /// Reads the kernel's neighbour table for this host's VMs. Returns those whose addresses
     /// changed; throws if the table cannot be read.
     mutating func pollNeighbours(
-        with kernel: some LinkKernel
+        with kernel: some NetlinkClient
     ) throws(HostNetworkError) -> Set<UInt32> {
         let neighbours = try kernel.list(.neighbours) { Neighbour($0) }
         let own = try kernel.list(.ownAddresses) { LinkAddress($0, namespace: nil) }
@@ -20,9 +20,9 @@ extension HostModel {
         }
     }
 
-    private var vmNICs: [MACAddress: NeighbourHints.NIC] {
-        var nics: [MACAddress: [NeighbourHints.NIC]] = [:]
-        for (vmid, guest) in files.own where guest.entry.kind == .qemu {
+    private var vmNICs: [MACAddress: NeighbourAddresses.NIC] {
+        var nics: [MACAddress: [NeighbourAddresses.NIC]] = [:]
+        for (vmid, guest) in files.localGuests where guest.entry.kind == .qemu {
             for interface in GuestConfiguration(guest.settings, kind: .qemu).interfaces {
                 guard let mac = interface.mac else { continue }
                 nics[mac, default: []].append(.init(vmid: vmid, key: interface.key))

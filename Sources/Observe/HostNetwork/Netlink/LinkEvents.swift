@@ -9,14 +9,12 @@ import Inventory
 struct LinkChanges: Hashable {
     /// Changes of the host's own links, in the order in which they happened.
     var links: [LinkEvent] = []
-    /// All links of the host have to be listed.
-    var concernsHost = false
+    var needsLinkDump = false
     /// Other namespaces in which something changed, by their numbers in ours.
     var namespaces: Set<Int32> = []
-    /// The host's own addresses have to be listed.
-    var concernsAddresses = false
+    var needsAddressDump = false
     /// Events were lost: anything may have changed.
-    var isIncomplete = false
+    var hasLostEvents = false
 
     /// Adds the changes in a datagram.
     ///
@@ -27,14 +25,14 @@ struct LinkChanges: Hashable {
             case (Int(RTM_NEWLINK), nil), (Int(RTM_DELLINK), nil):
                 let event = LinkEvent(message)
                 links += event.map { [$0] } ?? []
-                concernsHost = concernsHost || event == nil
+                needsLinkDump = needsLinkDump || event == nil
             case (Int(RTM_NEWLINK), let number?), (Int(RTM_DELLINK), let number?),
                 (Int(RTM_NEWADDR), let number?), (Int(RTM_DELADDR), let number?):
                 namespaces.insert(number)
             case (Int(RTM_NEWADDR), nil), (Int(RTM_DELADDR), nil):
                 // Each port of a guest gets a link-local address.
                 let address = LinkAddress(message.body, namespace: nil)?.address.address
-                concernsAddresses = concernsAddresses || !(address?.isLinkLocal ?? true)
+                needsAddressDump = needsAddressDump || !(address?.isLinkLocal ?? true)
             default: break
             }
         }
@@ -46,10 +44,10 @@ final class LinkEvents {
     /// Readable when events have arrived.
     let descriptor: Int32
     /// Events from containers' namespaces arrive too.
-    let hearsContainers: Bool
+    let includesContainers: Bool
     /// The number of our own namespace. The kernel assigns one when a container's link first refers
     /// to this namespace, and marks our own events with it from then on.
-    var ownNumber: Int32?
+    var ownNamespaceID: Int32?
     private var buffer = [UInt8](repeating: 0, count: LinkEvents.bufferOctets)
 
     private static let bufferOctets = 64 << 10
@@ -60,7 +58,7 @@ final class LinkEvents {
         var hearsAll = false
         descriptor = pipam_netlink_events(&hearsAll)
         guard descriptor >= 0 else { throw .failed("socket for events", descriptor) }
-        hearsContainers = hearsAll
+        includesContainers = hearsAll
     }
 
     deinit { close(descriptor) }
@@ -74,14 +72,14 @@ final class LinkEvents {
             }
             switch length {
             case Int(-EAGAIN): return
-            case Int(-ENOBUFS): changes.isIncomplete = true
+            case Int(-ENOBUFS): changes.hasLostEvents = true
             case ..<0: throw .failed("recvmsg of events", length)
             default:
                 // The beginning of a truncated datagram is used too; a full list follows.
                 changes.parse(
                     buffer[..<min(length, buffer.count)],
-                    from: namespace < 0 || namespace == ownNumber ? nil : namespace)
-                if length > buffer.count { changes.isIncomplete = true }
+                    from: namespace < 0 || namespace == ownNamespaceID ? nil : namespace)
+                if length > buffer.count { changes.hasLostEvents = true }
             }
         }
     }

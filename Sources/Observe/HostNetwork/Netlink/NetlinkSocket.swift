@@ -2,15 +2,15 @@ import CNetlink
 import Glibc
 
 /// Answers requests to rtnetlink: the kernel, or a recording in tests.
-protocol LinkKernel: AnyObject {
+protocol NetlinkClient: AnyObject {
     /// Sends a request and returns the items that `parse` accepts, in the kernel's order.
     func list<Value>(
-        _ request: LinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
+        _ request: NetlinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
     ) throws(HostNetworkError) -> [Value]
 }
 
 /// Sends requests to the kernel. Only one thread may use it.
-final class NetlinkSocket: LinkKernel {
+final class NetlinkSocket: NetlinkClient {
     private let descriptor: Int32
     private var sequence: UInt32 = 0
     private var buffer = [UInt8](repeating: 0, count: NetlinkSocket.bufferOctets)
@@ -30,7 +30,7 @@ final class NetlinkSocket: LinkKernel {
     deinit { close(descriptor) }
 
     func list<Value>(
-        _ request: LinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
+        _ request: NetlinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
     ) throws(HostNetworkError) -> [Value] {
         for _ in 0..<Self.attempts {
             if let values = try listOnce(request, parse) { return values }
@@ -39,7 +39,7 @@ final class NetlinkSocket: LinkKernel {
     }
 
     /// The number of our own namespace, `nil` before the kernel has assigned one.
-    func ownNumber() throws(HostNetworkError) -> Int32? {
+    func ownNamespaceID() throws(HostNetworkError) -> Int32? {
         try list(.namespace(ofProcess: getpid())) { body in
             NetlinkAttributes(body, after: 1).first { $0.type == Int(NETNSA_NSID) }?.value.i32()
         }.first { $0 != NETNSA_NSID_NOT_ASSIGNED }
@@ -48,13 +48,13 @@ final class NetlinkSocket: LinkKernel {
     /// Requests a list once; `nil` if the list changed while it was read, or a datagram was longer
     /// than the buffer, which is made larger for the next attempt.
     private func listOnce<Value>(
-        _ request: LinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
+        _ request: NetlinkRequest, _ parse: (ArraySlice<UInt8>) -> Value?
     ) throws(HostNetworkError) -> [Value]? {
         sequence &+= 1
         let message = request.message(sequence: sequence)
         let status = pipam_netlink_send(descriptor, message, message.count)
         guard status >= 0 else { throw .failed("sendto", status) }
-        var answer = LinkAnswer<Value>(request, sequence: sequence)
+        var answer = NetlinkResponse<Value>(request, sequence: sequence)
         while !answer.isComplete {
             let length = try receive()
             if length > buffer.count {
@@ -79,15 +79,15 @@ final class NetlinkSocket: LinkKernel {
 }
 
 /// Collects the kernel's answer to a netlink request, datagram by datagram.
-struct LinkAnswer<Value> {
-    private let request: LinkRequest
+struct NetlinkResponse<Value> {
+    private let request: NetlinkRequest
     private let sequence: UInt32
     private(set) var values: [Value] = []
     private(set) var isComplete = false
     /// The list changed while it was read, or lacks a part: it has to be read again.
     var isInterrupted = false
 
-    init(_ request: LinkRequest, sequence: UInt32) {
+    init(_ request: NetlinkRequest, sequence: UInt32) {
         self.request = request
         self.sequence = sequence
     }
@@ -107,7 +107,7 @@ struct LinkAnswer<Value> {
                     throw .refused(
                         request: request.name, reason: String(cString: strerror(-code)))
                 }
-            case request.answerType:
+            case request.responseType:
                 if let value = parse(message.body) { values.append(value) }
             default: break
             }

@@ -7,7 +7,7 @@ import Inventory
 /// are polled, and the kernel drops a flood. Only one thread may use it.
 final class RouterListeners {
     /// A bridge or a guest's port on which the advertisements of a link are heard.
-    struct Place: Hashable {
+    struct CapturePoint: Hashable {
         let link: LinkPrefix.Link
         /// The kernel's index of the bridge or port.
         let index: Int32
@@ -15,17 +15,17 @@ final class RouterListeners {
     }
 
     private static let socketLimit = 256
-    /// The most frames that are read from one socket in a turn, and from all.
-    private static let framesInTurn = (each: 64, all: 1_024)
+    /// The most frames that are read from one socket in a poll, and from all.
+    private static let framesPerPoll = (each: 64, all: 1_024)
     private static let interval = Duration.milliseconds(1_500)
 
-    private var sockets: [Place: AdvertisementSocket] = [:]
+    private var sockets: [CapturePoint: AdvertisementSocket] = [:]
     private var nextRead = ContinuousClock.now
-    private var wasWanted = false
+    private var wasEnabled = false
     /// The host's links or the VMs have changed since the sockets were opened.
     var isOutdated = false
-    /// What the last turn has heard on each link, in the order of arrival.
-    private(set) var heard: [LinkPrefix.Link: [RouterAdvertisement]] = [:]
+    /// What the last poll has heard on each link, in the order of arrival.
+    private(set) var advertisements: [LinkPrefix.Link: [RouterAdvertisement]] = [:]
     /// The links on which an advertisement would be heard.
     private(set) var links: Set<LinkPrefix.Link> = []
     /// Why a socket could not be opened; `nil` if all could.
@@ -34,30 +34,30 @@ final class RouterListeners {
     /// Opens or closes the sockets, and reads them. Returns whether something was heard.
     ///
     /// - Parameter vms: those whose ports may be listened on.
-    func turn(isWanted: Bool, on host: HostModel, vms: Set<UInt32>, at now: ContinuousClock.Instant)
+    func poll(isWanted: Bool, on host: HostModel, vms: Set<UInt32>, at now: ContinuousClock.Instant)
         -> Bool
     {
-        guard now >= nextRead || isWanted != wasWanted else { return false }
-        let limit = min(Self.framesInTurn.each, Self.framesInTurn.all / max(1, sockets.count))
+        guard now >= nextRead || isWanted != wasEnabled else { return false }
+        let limit = min(Self.framesPerPoll.each, Self.framesPerPoll.all / max(1, sockets.count))
         var found: [LinkPrefix.Link: [RouterAdvertisement]] = [:]
         for (place, socket) in sockets {
             for advertisement in socket.read(upTo: limit) {
                 found[place.link, default: []].append(advertisement)
             }
         }
-        if isOutdated || isWanted != wasWanted || problem != nil {
-            open(isWanted ? host.routerPlaces(mayListen: vms.contains) : [])
+        if isOutdated || isWanted != wasEnabled || problem != nil {
+            open(isWanted ? host.routerCapturePoints(mayListen: vms.contains) : [])
         }
         nextRead = now + Self.interval
-        wasWanted = isWanted
+        wasEnabled = isWanted
         isOutdated = false
         links = Set(sockets.filter { !$0.value.isOnRouter }.keys.map(\.link))
-        if !found.isEmpty { heard = found }
+        if !found.isEmpty { advertisements = found }
         return !found.isEmpty
     }
 
-    private func open(_ places: [Place]) {
-        var kept: [Place: AdvertisementSocket] = [:]
+    private func open(_ places: [CapturePoint]) {
+        var kept: [CapturePoint: AdvertisementSocket] = [:]
         problem = nil
         for place in places.prefix(Self.socketLimit) {
             do throws(HostNetworkError) {
@@ -77,9 +77,12 @@ extension HostModel {
     /// since one may be the router's own.
     ///
     /// - Parameter mayListen: whether the port of a VM may be used.
-    func routerPlaces(mayListen: (UInt32) -> Bool = { _ in true }) -> [RouterListeners.Place] {
+    func routerCapturePoints(mayListen: (UInt32) -> Bool = { _ in true }) -> [RouterListeners
+        .CapturePoint]
+    {
         var places = links.filter(\.isBridge).compactMap { table[$0.name] }.map {
-            RouterListeners.Place(link: .init(bridge: $0.name), index: $0.index, isPort: false)
+            RouterListeners.CapturePoint(
+                link: .init(bridge: $0.name), index: $0.index, isPort: false)
         }
         var counts: [LinkPrefix.Link: Int] = [:]
         for port in table.guestPorts where port.isContainer || mayListen(port.vmid) {
@@ -100,20 +103,20 @@ extension HostModel {
 
 /// A packet socket for the untagged advertisements that reach a bridge, or leave it for a guest.
 private final class AdvertisementSocket {
-    private let place: RouterListeners.Place
+    private let point: RouterListeners.CapturePoint
     private let descriptor: Int32
     /// Whether the guest on this port is itself a router. Its advertisements do not come back to
     /// it.
     private(set) var isOnRouter = false
 
     /// Opens the socket; `nil` if the link has gone meanwhile.
-    init?(_ place: RouterListeners.Place) throws(HostNetworkError) {
+    init?(_ place: RouterListeners.CapturePoint) throws(HostNetworkError) {
         let open = place.isPort ? pipam_port_open : pipam_ipv6_open
         let steps = PortFilter.advertisements
         let descriptor = open(place.index, steps, UInt16(steps.count))
         guard descriptor != -ENODEV else { return nil }
         guard descriptor >= 0 else { throw .failed("packet socket", descriptor) }
-        self.place = place
+        self.point = place
         self.descriptor = descriptor
     }
 
@@ -127,9 +130,9 @@ private final class AdvertisementSocket {
             var wasTagged = false
             var tag = UInt16(0)
             let count =
-                place.isPort
+                point.isPort
                 ? pipam_port_receive(descriptor, &buffer, buffer.count, &isForGuests, &tag)
-                : pipam_host_receive(descriptor, place.index, &buffer, buffer.count, &wasTagged)
+                : pipam_host_receive(descriptor, point.index, &buffer, buffer.count, &wasTagged)
             guard count != -EAGAIN else { break }
             if count > 0, !isForGuests, tag == 0 { isOnRouter = true }
             guard count > 0, isForGuests, !wasTagged, tag == 0,

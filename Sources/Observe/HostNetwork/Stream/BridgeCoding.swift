@@ -5,18 +5,18 @@ extension FrameWriter {
         put(named: heard) { $0.put($1) { $0.put($1) } }
     }
 
-    mutating func put(_ scan: ScanAnswers) {
-        put(scan.number)
+    mutating func put(_ scan: ARPScanResult) {
+        put(scan.id)
         put(scan.answers) { $0.put($1) }
         put(scan.problem)
     }
 
-    mutating func put(_ orders: BridgeOrders) {
-        put(orders.bridges.prefix(BridgeOrders.nameLimit)) { $0.put($1) }
-        put(orders.hearsRouters)
-        put(orders.hearsAllVLANs)
-        put([orders.scan].compactMap(\.self)) { writer, scan in
-            writer.put(scan.number)
+    mutating func put(_ request: BridgeRequest) {
+        put(request.bridges.prefix(BridgeRequest.nameLimit)) { $0.put($1) }
+        put(request.capturesRouterAdvertisements)
+        put(request.capturesAllVLANs)
+        put([request.scan].compactMap(\.self)) { writer, scan in
+            writer.put(scan.id)
             writer.put(scan.link)
             writer.put(UInt32(truncatingIfNeeded: scan.sender.number))
             writer.put(scan.targets) { writer, target in
@@ -42,24 +42,24 @@ extension FrameWriter {
 
 extension FrameReader {
     mutating func bridgeSightings() throws(FrameError) -> [String: [BridgeSighting]] {
-        try named { reader throws(FrameError) in try reader.sightings() }
+        try dictionary { reader throws(FrameError) in try reader.sightings() }
     }
 
-    mutating func scanAnswers() throws(FrameError) -> ScanAnswers {
-        ScanAnswers(number: try u64(), answers: try sightings(), problem: try text())
+    mutating func scanResult() throws(FrameError) -> ARPScanResult {
+        ARPScanResult(id: try u64(), answers: try sightings(), problem: try text())
     }
 
-    mutating func bridgeOrders() throws(FrameError) -> BridgeOrders {
-        var orders = BridgeOrders()
-        orders.bridges = try list { reader throws(FrameError) in try reader.text() }
-        orders.hearsRouters = try flag()
-        orders.hearsAllVLANs = try flag()
-        orders.scan = try list { reader throws(FrameError) in try reader.scan() }.first
-        guard orders.bridges.count <= BridgeOrders.nameLimit else { throw .malformed }
-        return orders
+    mutating func bridgeRequest() throws(FrameError) -> BridgeRequest {
+        var request = BridgeRequest()
+        request.bridges = try list { reader throws(FrameError) in try reader.text() }
+        request.capturesRouterAdvertisements = try flag()
+        request.capturesAllVLANs = try flag()
+        request.scan = try list { reader throws(FrameError) in try reader.scan() }.first
+        guard request.bridges.count <= BridgeRequest.nameLimit else { throw .malformed }
+        return request
     }
 
-    private mutating func scan() throws(FrameError) -> BridgeOrders.Scan {
+    private mutating func scan() throws(FrameError) -> BridgeRequest.Scan {
         let number = try u64()
         let link = try text()
         let sender = try ipv4()
@@ -67,11 +67,11 @@ extension FrameReader {
             let address = try reader.ipv4()
             let bits = try reader.u64()
             guard let mac = MACAddress(bits: bits) else { throw FrameError.malformed }
-            return BridgeOrders.Scan.Target(
+            return BridgeRequest.Scan.Target(
                 address, mac: bits == 0 ? nil : mac, tag: VLANID(Int(try reader.u16())))
         }
-        guard targets.count <= BridgeOrders.Scan.targetLimit else { throw .malformed }
-        return BridgeOrders.Scan(number: number, link: link, sender: sender, targets: targets)
+        guard targets.count <= BridgeRequest.Scan.targetLimit else { throw .malformed }
+        return BridgeRequest.Scan(number: number, link: link, sender: sender, targets: targets)
     }
 
     private mutating func sightings() throws(FrameError) -> [BridgeSighting] {

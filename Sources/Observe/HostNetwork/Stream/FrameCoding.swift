@@ -44,12 +44,12 @@ struct FrameWriter {
         }
     }
 
-    mutating func put(_ places: GuestPlaces) {
-        put(places.isCertain)
-        let names = Set(places.nodes.values).sorted()
+    mutating func put(_ locations: GuestLocations) {
+        put(locations.hasQuorum)
+        let names = Set(locations.nodes.values).sorted()
         put(names) { $0.put($1) }
         let numbers = Dictionary(uniqueKeysWithValues: zip(names, UInt16(0)...))
-        put(places.nodes) { writer, place in
+        put(locations.nodes) { writer, place in
             writer.put(place.key)
             writer.put(numbers[place.value] ?? 0)
         }
@@ -61,8 +61,8 @@ struct FrameWriter {
         put(guest.isRunning)
         put(named: guest.settings) { $0.put($1) }
         put(guest.pool ?? "")
-        put(guest.inside != nil)
-        put(guest.inside ?? []) { $0.put($1) }
+        put(guest.containerInterfaces != nil)
+        put(guest.containerInterfaces ?? []) { $0.put($1) }
         put(named: guest.attachments) { $0.put($1) }
         put(named: guest.assigned) { $0.put($1) { $0.put($1) } }
         put(named: guest.neighbours) { $0.put($1) }
@@ -150,7 +150,7 @@ struct FrameReader {
     }
 
     /// Reads a dictionary with string keys.
-    mutating func named<Value>(
+    mutating func dictionary<Value>(
         _ read: (inout Self) throws(FrameError) -> Value
     ) throws(FrameError) -> [String: Value] {
         let pairs = try list { reader throws(FrameError) in (try reader.text(), try read(&reader)) }
@@ -158,21 +158,21 @@ struct FrameReader {
     }
 
     mutating func texts() throws(FrameError) -> [String: String] {
-        try named { reader throws(FrameError) in try reader.text() }
+        try dictionary { reader throws(FrameError) in try reader.text() }
     }
 
-    mutating func places() throws(FrameError) -> GuestPlaces {
-        let isCertain = try flag()
+    mutating func locations() throws(FrameError) -> GuestLocations {
+        let hasQuorum = try flag()
         let names = try list { reader throws(FrameError) in try reader.text() }
-        let places = try list { reader throws(FrameError) in
+        let locations = try list { reader throws(FrameError) in
             (vmid: try reader.u32(), node: Int(try reader.u16()))
         }
         var nodes: [UInt32: String] = [:]
-        for place in places {
+        for place in locations {
             guard names.indices.contains(place.node) else { throw .malformed }
             nodes[place.vmid] = names[place.node]
         }
-        return GuestPlaces(nodes: nodes, isCertain: isCertain)
+        return GuestLocations(nodes: nodes, hasQuorum: hasQuorum)
     }
 
     mutating func guest() throws(FrameError) -> HostGuest {
@@ -186,12 +186,12 @@ struct FrameReader {
         return HostGuest(
             vmid: vmid, kind: kind, settings: settings, pool: pool, isRunning: isRunning,
             inside: isKnownInside ? inside : nil,
-            attachments: try named { reader throws(FrameError) in try reader.attachment() },
-            assigned: try named { reader throws(FrameError) in
+            attachments: try dictionary { reader throws(FrameError) in try reader.attachment() },
+            assigned: try dictionary { reader throws(FrameError) in
                 try reader.list { reader throws(FrameError) in try reader.address() }
             },
-            neighbours: try named { reader throws(FrameError) in try reader.address() },
-            heard: try named { reader throws(FrameError) in try reader.heardPort() })
+            neighbours: try dictionary { reader throws(FrameError) in try reader.address() },
+            heard: try dictionary { reader throws(FrameError) in try reader.heardPort() })
     }
 
     private mutating func interface() throws(FrameError) -> ObservedInterface {

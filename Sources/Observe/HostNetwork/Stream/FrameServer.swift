@@ -6,11 +6,11 @@ import Glibc
 final class FrameServer {
     /// What a frame is about.
     enum Topic: Hashable {
-        case begin, places, zones, links, complete, heartbeat, listening, heard, scanned
-        case sdnLayout, sdnEntries, advertised, routerLinks
+        case begin, locations, zones, links, complete, heartbeat, listening, arpSightings,
+            scanResult
+        case sdnLayout, sdnEntries, routerAdvertisements, routerLinks
         case guest(UInt32)
-        /// A guest of another host.
-        case other(UInt32)
+        case remoteGuest(UInt32)
     }
 
     /// The most clients: room for the agent, and for people who inspect the stream.
@@ -21,14 +21,14 @@ final class FrameServer {
     private var clients: [Client] = []
     /// Whether the initial state has been read and can be sent. Until then, clients get only
     /// heartbeats.
-    var isOpen = false
+    var hasInitialState = false
     /// The VMs to listen to, as a client last named them. They stay when it goes, so that nothing
     /// is missed while the agent restarts.
-    private(set) var listened: Set<UInt32> = []
+    private(set) var capturedVMs: Set<UInt32> = []
     /// Newly received instructions for address checks on VMs' ports, by VMID; `nil` once consumed.
-    var portOrders: [UInt32: PortOrders]?
-    /// What to do on the bridges, as a client last ordered it.
-    private(set) var bridgeOrders = BridgeOrders()
+    var portChecks: [UInt32: PortChecks]?
+    /// What to do on the bridges, as a client last requested it.
+    private(set) var bridgeRequest = BridgeRequest()
 
     /// Listens on a unix socket at the path. Throws if it cannot be opened.
     init(path: String) throws(HostNetworkError) {
@@ -52,20 +52,21 @@ final class FrameServer {
         unlink(path)
     }
 
-    /// Whether a client asked for the guests of other hosts.
-    var isAskedForOthers: Bool { clients.contains(where: \.wantsOthers) }
+    var isAskedForRemoteGuests: Bool { clients.contains(where: \.wantsRemoteGuests) }
 
     /// Whether a client asked for guests' addresses from the neighbour table.
     var isAskedForNeighbours: Bool { clients.contains(where: \.wantsNeighbours) }
 
     /// Queues a topic that has changed, for all clients.
     func enqueue(_ topic: Topic) {
-        for client in clients where client.hasBegun || topic == .heartbeat { client.add(topic) }
+        for client in clients where client.hasQueuedInitialState || topic == .heartbeat {
+            client.add(topic)
+        }
     }
 
     /// Queues a guest of another host, for the clients that asked for these.
     func enqueue(ofOther vmid: UInt32) {
-        for client in clients where client.hasOthers { client.add(.other(vmid)) }
+        for client in clients where client.hasQueuedRemoteGuests { client.add(.remoteGuest(vmid)) }
     }
 
     // MARK: Waiting and writing
@@ -81,7 +82,7 @@ final class FrameServer {
             pollfd(fd: $0, events: Int16(POLLIN), revents: 0)
         }
         waits += clients.map { client in
-            let events = client.hasMore ? POLLIN | POLLOUT : POLLIN
+            let events = client.hasDataToSend ? POLLIN | POLLOUT : POLLIN
             return pollfd(fd: client.descriptor, events: Int16(events), revents: 0)
         }
         // Rounded up, since a thread that wakes too early has to wake twice.
@@ -90,10 +91,10 @@ final class FrameServer {
             return []
         }
         for (client, wait) in zip(clients, waits.dropFirst(others.count + 1)) {
-            if wait.revents & Int16(POLLIN | POLLHUP | POLLERR) != 0 { client.hear() }
-            if let named = client.listened.take() { listened = named }
-            if let named = client.portOrders.take() { portOrders = named }
-            if let orders = client.bridgeOrders.take() { bridgeOrders = orders }
+            if wait.revents & Int16(POLLIN | POLLHUP | POLLERR) != 0 { client.readRequests() }
+            if let named = client.capturedVMs.take() { capturedVMs = named }
+            if let named = client.portChecks.take() { portChecks = named }
+            if let request = client.bridgeRequest.take() { bridgeRequest = request }
         }
         if waits[others.count].revents != 0 { accept() }
         return Set(waits.prefix(others.count).filter { $0.revents != 0 }.map(\.fd))
@@ -104,11 +105,11 @@ final class FrameServer {
         guard socket >= 0 else { return }
         let client = Client(socket)
         guard fcntl(socket, F_SETFL, O_NONBLOCK) == 0 else { return }
-        clients.removeAll(where: \.isGone)
+        clients.removeAll(where: \.isClosed)
         // Drop the oldest client: somebody is waiting for the newest.
         if clients.count >= Self.maximumClients { clients.removeFirst() }
         clients.append(client)
-        if !isOpen { client.add(.heartbeat) }
+        if !hasInitialState { client.add(.heartbeat) }
     }
 
     /// Writes as much as the clients take.
@@ -121,41 +122,40 @@ final class FrameServer {
         guests: () -> [UInt32], others: () -> [UInt32]?, _ frame: (Topic) -> HostFrame?
     ) {
         for client in clients {
-            if isOpen, !client.hasBegun { client.begin(guests()) }
-            if client.hasBegun, client.wantsOthers, !client.hasOthers, let others = others() {
-                client.beginOthers(others)
+            if hasInitialState, !client.hasQueuedInitialState { client.queueInitialState(guests()) }
+            if client.hasQueuedInitialState, client.wantsRemoteGuests,
+                !client.hasQueuedRemoteGuests, let others = others()
+            {
+                client.queueRemoteGuests(others)
             }
             client.write(frame)
         }
-        clients.removeAll(where: \.isGone)
+        clients.removeAll(where: \.isClosed)
     }
 }
 
 private final class Client {
     let descriptor: Int32
-    var isGone = false
-    /// Whether the initial full state has been queued for this client.
-    private(set) var hasBegun = false
-    /// The client asked for the guests of other hosts.
-    private(set) var wantsOthers = false
-    /// Whether the guests of other hosts have been queued for this client.
-    private(set) var hasOthers = false
+    var isClosed = false
+    private(set) var hasQueuedInitialState = false
+    private(set) var wantsRemoteGuests = false
+    private(set) var hasQueuedRemoteGuests = false
     /// The client asked for guests' addresses from the neighbour table.
     private(set) var wantsNeighbours = false
     /// The newly received list of VMs whose traffic to listen to; `nil` once consumed.
-    var listened: Set<UInt32>?
-    var portOrders: [UInt32: PortOrders]?
-    var bridgeOrders: BridgeOrders?
+    var capturedVMs: Set<UInt32>?
+    var portChecks: [UInt32: PortChecks]?
+    var bridgeRequest: BridgeRequest?
     /// Whether the client has ever sent a list of VMs to listen to.
-    private var hasNamed = false
-    private var hasBridgeOrders = false
+    private var hasSentVMList = false
+    private var hasSentBridgeRequest = false
     /// The bytes of a request that has not fully arrived.
     private var request: [UInt8] = []
     /// The sequence number of the next frame.
     private var number: UInt32 = 0
     /// What has to be sent, in this order, without duplicates.
     private var topics: ArraySlice<FrameServer.Topic> = []
-    private var waiting: Set<FrameServer.Topic> = []
+    private var queuedTopics: Set<FrameServer.Topic> = []
     /// The frame that is being written.
     private var octets: ArraySlice<UInt8> = []
 
@@ -163,70 +163,70 @@ private final class Client {
 
     deinit { close(descriptor) }
 
-    var hasMore: Bool { !topics.isEmpty || !octets.isEmpty }
+    var hasDataToSend: Bool { !topics.isEmpty || !octets.isEmpty }
 
-    func begin(_ guests: [UInt32]) {
-        hasBegun = true
-        topics = [.begin, .heartbeat, .places, .zones, .sdnLayout, .sdnEntries, .links]
-        topics += guests.map { .guest($0) } + [.complete] + (hasNamed ? [.listening] : [])
-        if hasBridgeOrders { topics.append(.routerLinks) }
-        waiting = Set(topics)
+    func queueInitialState(_ guests: [UInt32]) {
+        hasQueuedInitialState = true
+        topics = [.begin, .heartbeat, .locations, .zones, .sdnLayout, .sdnEntries, .links]
+        topics += guests.map { .guest($0) } + [.complete] + (hasSentVMList ? [.listening] : [])
+        if hasSentBridgeRequest { topics.append(.routerLinks) }
+        queuedTopics = Set(topics)
     }
 
-    func beginOthers(_ guests: [UInt32]) {
-        hasOthers = true
-        for vmid in guests { add(.other(vmid)) }
+    func queueRemoteGuests(_ guests: [UInt32]) {
+        hasQueuedRemoteGuests = true
+        for vmid in guests { add(.remoteGuest(vmid)) }
     }
 
     /// Reads requests. Anything else ends the connection.
-    func hear() {
+    func readRequests() {
         var buffer = [UInt8](repeating: 0, count: 4_096)
         let count = read(descriptor, &buffer, buffer.count)
-        isGone = isGone || count <= 0
+        isClosed = isClosed || count <= 0
         request += buffer.prefix(max(0, count))
-        while let first = request.first, !isGone {
+        while let first = request.first, !isClosed {
             var length = 1
             switch HostRequest(rawValue: first) {
-            case .others: wantsOthers = true
+            case .remoteGuests: wantsRemoteGuests = true
             case .neighbours: wantsNeighbours = true
             case .listen:
                 guard let count = request[...].u32(at: 1).map(Int.init) else { return }
-                isGone = count > HostRequest.maximumListened
+                isClosed = count > HostRequest.maximumCapturedVMs
                 length = 5 + 4 * count
-                guard !isGone, request.count >= length else { return }
-                listened = Set((0..<count).compactMap { request[...].u32(at: 5 + 4 * $0) })
-                hasNamed = true
-                if hasBegun { add(.listening) }
-            case .portOrders, .bridges:
+                guard !isClosed, request.count >= length else { return }
+                capturedVMs = Set((0..<count).compactMap { request[...].u32(at: 5 + 4 * $0) })
+                hasSentVMList = true
+                if hasQueuedInitialState { add(.listening) }
+            case .portChecks, .bridges:
                 guard let octets = request[...].u32(at: 1).map(Int.init) else { return }
-                isGone = !(HostFrame.headerOctets...HostFrame.maximumOctets).contains(octets)
+                isClosed = !(HostFrame.headerOctets...HostFrame.maximumOctets).contains(octets)
                 length = 1 + octets
-                guard !isGone, request.count >= length else { return }
+                guard !isClosed, request.count >= length else { return }
                 var reader = FrameReader(request[(1 + HostFrame.headerOctets)..<length])
-                if first == HostRequest.portOrders.rawValue {
-                    portOrders = try? reader.portOrders()
-                    isGone = portOrders == nil
+                if first == HostRequest.portChecks.rawValue {
+                    portChecks = try? reader.portChecks()
+                    isClosed = portChecks == nil
                 } else {
-                    bridgeOrders = try? reader.bridgeOrders()
-                    isGone = bridgeOrders == nil
-                    if hasBegun, !hasBridgeOrders { add(.routerLinks) }
-                    hasBridgeOrders = true
+                    bridgeRequest = try? reader.bridgeRequest()
+                    isClosed = bridgeRequest == nil
+                    if hasQueuedInitialState, !hasSentBridgeRequest { add(.routerLinks) }
+                    hasSentBridgeRequest = true
                 }
-            case nil: isGone = true
+            case nil: isClosed = true
             }
             request.removeFirst(length)
         }
     }
 
     func add(_ topic: FrameServer.Topic) {
-        if waiting.insert(topic).inserted { topics.append(topic) }
+        if queuedTopics.insert(topic).inserted { topics.append(topic) }
     }
 
     func write(_ frame: (FrameServer.Topic) -> HostFrame?) {
-        while !isGone {
+        while !isClosed {
             if octets.isEmpty {
                 guard let topic = topics.popFirst() else { return }
-                waiting.remove(topic)
+                queuedTopics.remove(topic)
                 guard let frame = frame(topic) else { continue }
                 octets = frame.encoded(number: number)[...]
                 number &+= 1
@@ -239,7 +239,7 @@ private final class Client {
             } else if errno == EAGAIN {
                 return
             } else if errno != EINTR {
-                isGone = true
+                isClosed = true
             }
         }
     }

@@ -36,21 +36,21 @@ extension FrameWriter {
         }
     }
 
-    mutating func put(_ orders: [UInt32: PortOrders]) {
-        put(orders) { writer, guest in
+    mutating func put(_ checks: [UInt32: PortChecks]) {
+        put(checks) { writer, guest in
             writer.put(guest.key)
             writer.put(guest.value.changeChecks) { $0.put($1) }
-            writer.put(guest.value.checks) { $0.put($1) }
+            writer.put(guest.value.livenessChecks) { $0.put($1) }
         }
     }
 
-    private mutating func put(_ check: AddressCheck) {
+    private mutating func put(_ check: LivenessCheckRequest) {
         put(check.key)
         put(UInt32(check.tag?.number ?? 0))
         put(check.address)
         put([check.network].compactMap(\.self)) { $0.put(network: $1) }
         put([check.delaySeconds].compactMap(\.self)) { $0.put($1) }
-        for flag in [check.isOfLease, check.mayAsk] { put(flag) }
+        for flag in [check.isLeased, check.mayProbe] { put(flag) }
     }
 
     private mutating func put(_ check: AddressChangeCheck) {
@@ -77,8 +77,9 @@ extension FrameWriter {
 
 extension FrameReader {
     mutating func heardPort() throws(FrameError) -> HeardPort {
-        var port = HeardPort(addresses: try few { reader throws(FrameError) in try reader.heard() })
-        port.arpResults = try few { reader throws(FrameError) in
+        var port = HeardPort(
+            addresses: try boundedList { reader throws(FrameError) in try reader.heard() })
+        port.arpResults = try boundedList { reader throws(FrameError) in
             let old = try reader.optionalIP()
             let new = try reader.ip()
             guard let answer = ARPCheckResult.Answer(rawValue: try reader.u8()) else {
@@ -86,30 +87,31 @@ extension FrameReader {
             }
             return ARPCheckResult(old: old, new: new, answer: answer, seconds: try reader.u64())
         }
-        port.unconfirmedChanges = try few { reader throws(FrameError) in
+        port.unconfirmedChanges = try boundedList { reader throws(FrameError) in
             UnconfirmedAddressChange(
                 old: try reader.ip(), new: try reader.ip(), sinceSeconds: try reader.u64())
         }
-        port.missing = try few { reader throws(FrameError) in try reader.ip() }
+        port.missing = try boundedList { reader throws(FrameError) in try reader.ip() }
         port.filtersMACs = try flag()
-        port.leases = try few(families: 2) { reader throws(FrameError) in try reader.lease() }
+        port.leases = try boundedList(families: 2) { reader throws(FrameError) in try reader.lease()
+        }
         port.lacksDHCPAnswer = try flag()
         // Those of IPv4, of IPv6, and the ended leases.
-        let checks = try few(families: 3) { reader throws(FrameError) in
+        let checks = try boundedList(families: 3) { reader throws(FrameError) in
             (try reader.ip(), try reader.u8())
         }
-        port.checks = Dictionary(checks) { $1 }.compactMapValues(AddressCheck.Progress.init)
+        port.checks = Dictionary(checks) { $1 }.compactMapValues(LivenessCheckRequest.Progress.init)
         return port
     }
 
-    mutating func portOrders() throws(FrameError) -> [UInt32: PortOrders] {
+    mutating func portChecks() throws(FrameError) -> [UInt32: PortChecks] {
         let guests = try list { reader throws(FrameError) in
             let vmid = try reader.u32()
             let changeChecks = try reader.list { reader throws(FrameError) in
                 try reader.changeCheck()
             }
             let checks = try reader.list { reader throws(FrameError) in try reader.check() }
-            return (vmid, PortOrders(changeChecks: changeChecks, checks: checks))
+            return (vmid, PortChecks(changeChecks: changeChecks, checks: checks))
         }
         return Dictionary(guests) { $1 }
     }
@@ -123,12 +125,13 @@ extension FrameReader {
         return lease
     }
 
-    private mutating func check() throws(FrameError) -> AddressCheck {
-        var check = AddressCheck(key: try text(), tag: VLANID(Int(try u32())), address: try ip())
-        check.network = try few { reader throws(FrameError) in try reader.network() }.first
-        check.delaySeconds = try few { reader throws(FrameError) in try reader.u32() }.first
-        check.isOfLease = try flag()
-        check.mayAsk = try flag()
+    private mutating func check() throws(FrameError) -> LivenessCheckRequest {
+        var check = LivenessCheckRequest(
+            key: try text(), tag: VLANID(Int(try u32())), address: try ip())
+        check.network = try boundedList { reader throws(FrameError) in try reader.network() }.first
+        check.delaySeconds = try boundedList { reader throws(FrameError) in try reader.u32() }.first
+        check.isLeased = try flag()
+        check.mayProbe = try flag()
         guard check.address.isUsable else { throw .malformed }
         try Self.requireIPv4([check.network?.network])
         return check
@@ -150,8 +153,8 @@ extension FrameReader {
     private mutating func changeCheck() throws(FrameError) -> AddressChangeCheck {
         var check = AddressChangeCheck(
             key: try text(), tag: VLANID(Int(try u32())), old: try optionalIP(),
-            newAddresses: try few { reader throws(FrameError) in try reader.ip() })
-        check.networks = try few { reader throws(FrameError) in
+            newAddresses: try boundedList { reader throws(FrameError) in try reader.ip() })
+        check.networks = try boundedList { reader throws(FrameError) in
             try reader.network()
         }
         check.agentSeenSeconds = try u64()
@@ -172,7 +175,7 @@ extension FrameReader {
 
     /// Reads a list, and throws if it has more than `HeardAddress.limit` elements for each of
     /// `families` address families.
-    private mutating func few<Element>(
+    private mutating func boundedList<Element>(
         families: Int = 1, _ read: (inout Self) throws(FrameError) -> Element
     ) throws(FrameError) -> [Element] {
         let elements = try list(read)

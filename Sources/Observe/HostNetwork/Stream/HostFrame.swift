@@ -7,7 +7,7 @@ import ProxmoxGuests
 package enum HostFrame: Hashable, Sendable {
     /// Starts the full state, with this host's Proxmox node name.
     case begin(node: String)
-    case places(GuestPlaces)
+    case locations(GuestLocations)
     /// The zones of Proxmox's own networks, by vnet.
     case zones([String: String])
     /// The vnets and subnets of SDN. Not sent before their file could be read.
@@ -19,8 +19,8 @@ package enum HostFrame: Hashable, Sendable {
     /// A guest of this host as it is now; replaces what was sent of it before.
     case guest(HostGuest)
     /// A guest of another host, from its configuration. Sent only to clients that asked for it.
-    case elsewhere(node: String, HostGuest)
-    /// The guest is not on this host any more. If it still exists, `places` says where.
+    case remoteGuest(node: String, HostGuest)
+    /// The guest is not on this host any more. If it still exists, `locations` says where.
     case departed(vmid: UInt32)
     /// Ends the full state; changes follow.
     case complete
@@ -30,10 +30,10 @@ package enum HostFrame: Hashable, Sendable {
     /// Why a port or bridge that the agent asked for is not listened on; empty if all are.
     case listening(problem: String)
     /// Who has sent ARP since the last such frame, by bridge. A slow client misses some.
-    case heard([String: [BridgeSighting]])
-    case scanned(ScanAnswers)
+    case arpSightings([String: [BridgeSighting]])
+    case scanResult(ARPScanResult)
     /// The router advertisements since the last such frame. A slow client misses some.
-    case advertised([LinkPrefix.Link: [RouterAdvertisement]])
+    case routerAdvertisements([LinkPrefix.Link: [RouterAdvertisement]])
     /// The links on which router advertisements would be heard.
     case routerLinks(Set<LinkPrefix.Link>)
 
@@ -47,7 +47,7 @@ package enum HostFrame: Hashable, Sendable {
     private var kind: UInt8 {
         switch self {
         case .begin: 1
-        case .places: 2
+        case .locations: 2
         case .guest: 3
         case .departed: 4
         case .complete: 5
@@ -56,11 +56,11 @@ package enum HostFrame: Hashable, Sendable {
         case .sdnLayout: 20
         case .sdnEntries: 21
         case .links: 8
-        case .elsewhere: 9
+        case .remoteGuest: 9
         case .listening: 10
-        case .heard: 11
-        case .scanned: 12
-        case .advertised: 13
+        case .arpSightings: 11
+        case .scanResult: 12
+        case .routerAdvertisements: 13
         case .routerLinks: 14
         }
     }
@@ -72,20 +72,20 @@ package enum HostFrame: Hashable, Sendable {
         case .begin(let node):
             writer.put(Self.version)
             writer.put(node)
-        case .places(let places): writer.put(places)
+        case .locations(let locations): writer.put(locations)
         case .zones(let zones): writer.put(named: zones) { $0.put($1) }
         case .sdnLayout(let layout): writer.put(layout)
         case .sdnEntries(let entries): writer.put(entries.values) { $0.put($1) }
         case .links(let links): writer.put(links)
         case .guest(let guest): writer.put(guest)
-        case .elsewhere(let node, let guest):
+        case .remoteGuest(let node, let guest):
             writer.put(node)
             writer.put(guest)
         case .departed(let vmid): writer.put(vmid)
         case .complete: break
-        case .heard(let heard): writer.put(heard)
-        case .scanned(let scan): writer.put(scan)
-        case .advertised(let heard): writer.put(heard)
+        case .arpSightings(let heard): writer.put(heard)
+        case .scanResult(let scan): writer.put(scan)
+        case .routerAdvertisements(let heard): writer.put(heard)
         case .routerLinks(let links): writer.put(links) { $0.put(link: $1) }
         case .heartbeat(let problem), .listening(let problem): writer.put(problem)
         }
@@ -100,7 +100,7 @@ package enum HostFrame: Hashable, Sendable {
             let version = try reader.u8()
             guard version == Self.version else { throw .otherVersion(version) }
             self = .begin(node: try reader.text())
-        case 2: self = .places(try reader.places())
+        case 2: self = .locations(try reader.locations())
         case 3: self = .guest(try reader.guest())
         case 4: self = .departed(vmid: try reader.u32())
         case 5: self = .complete
@@ -109,11 +109,11 @@ package enum HostFrame: Hashable, Sendable {
         case 20: self = .sdnLayout(try reader.sdnLayout())
         case 21: self = .sdnEntries(try reader.sdnEntries())
         case 8: self = .links(try reader.links())
-        case 9: self = .elsewhere(node: try reader.text(), try reader.guest())
+        case 9: self = .remoteGuest(node: try reader.text(), try reader.guest())
         case 10: self = .listening(problem: try reader.text())
-        case 11: self = .heard(try reader.bridgeSightings())
-        case 12: self = .scanned(try reader.scanAnswers())
-        case 13: self = .advertised(try reader.advertisements())
+        case 11: self = .arpSightings(try reader.bridgeSightings())
+        case 12: self = .scanResult(try reader.scanResult())
+        case 13: self = .routerAdvertisements(try reader.advertisements())
         case 14: self = .routerLinks(try reader.routerLinks())
         default: throw .malformed
         }
@@ -126,14 +126,14 @@ package enum FrameError: Error, Hashable, CustomStringConvertible {
     /// Octets that make no frame.
     case malformed
     /// A frame is missing.
-    case outOfTurn
+    case sequenceGap
     /// The other end is of another version.
     case otherVersion(UInt8)
 
     package var description: String {
         switch self {
         case .malformed: "it sent a malformed message"
-        case .outOfTurn: "a part of what it sent is missing"
+        case .sequenceGap: "a part of what it sent is missing"
         case .otherVersion(let version): "it speaks version \(version), not \(HostFrame.version)"
         }
     }
@@ -169,7 +169,7 @@ package struct FrameDecoder: Sendable {
         guard rest.count >= length, let found = rest.u32(at: 4), let kind = rest.u8(at: 8) else {
             return nil
         }
-        guard found == number else { throw .outOfTurn }
+        guard found == number else { throw .sequenceGap }
         number &+= 1
         position += length
         return try HostFrame(

@@ -5,22 +5,21 @@ import Threads
 
 /// A request from the agent to the observer. The raw value is its first byte on the socket.
 package enum HostRequest: UInt8, Sendable {
-    /// The guests of other hosts.
-    case others = 1
+    case remoteGuests = 1
     /// VMs' addresses from the host's neighbour table.
     case neighbours = 2
     /// Listen on the ports of these VMs, and of no others. A count and the VMIDs follow.
     case listen = 3
-    /// Replace the contests and checks. A frame with them follows.
-    case portOrders = 4
-    /// Replace the `BridgeOrders`. A frame with the orders follows.
+    /// Replace the `PortChecks`. A frame with them follows.
+    case portChecks = 4
+    /// Replace the `BridgeRequest`. A frame with the requests follows.
     case bridges = 5
 
     /// The most VMIDs in one request.
-    static let maximumListened = 100_000
-    /// The most `AddressChangeCheck` and `AddressCheck` values, counted together, that the agent
-    /// sends in one `portOrders` request. The limit keeps the request within one frame.
-    static let maximumPortOrders = 10_000
+    static let maximumCapturedVMs = 100_000
+    /// The most `AddressChangeCheck` and `LivenessCheckRequest` values, counted together, that the
+    /// agent sends in one `portChecks` request. The limit keeps the request within one frame.
+    static let maximumPortChecks = 10_000
 }
 
 /// Listens to the observer, on a thread of its own, and connects again whenever the stream breaks.
@@ -28,7 +27,7 @@ package enum HostRequest: UInt8, Sendable {
 package final class ObserverConnection: Sendable {
     /// What the connection delivers: frames from the observer, or the end of its stream.
     package enum Event: Hashable, Sendable {
-        /// Frames in the order they were sent. After `ended` they begin with a new picture.
+        /// Frames in the order they were sent. After `ended` they begin with the full state.
         case frames([HostFrame])
         /// The stream broke, or could not be opened. What was sent before may be out of date.
         case ended(reason: String)
@@ -40,43 +39,43 @@ package final class ObserverConnection: Sendable {
     private static let readOctets = 256 << 10
 
     /// One end of a pipe. The thread polls the other one, and stops when this is closed. An
-    /// octet tells it that `orders` have changed.
-    private let stopEnd: Int32
-    private let orders = Orders()
+    /// octet tells it that `standingRequests` have changed.
+    private let wakePipe: Int32
+    private let standingRequests = StandingRequests()
 
     /// What the observer has to do on the ports of VMs, and on bridges.
-    private final class Orders: Sendable {
+    private final class StandingRequests: Sendable {
         struct Values: Equatable, Sendable {
             /// The VMs to listen to; `nil` before they are known.
             var vmids: Set<UInt32>?
-            var portOrders: [UInt32: PortOrders] = [:]
-            /// The orders for the bridges; `nil` before they are known.
-            var bridges: BridgeOrders?
+            var portChecks: [UInt32: PortChecks] = [:]
+            /// The request for the bridges; `nil` before they are known.
+            var bridges: BridgeRequest?
         }
 
         let values = Mutex(Values())
 
         /// The requests for all that is known.
         var octets: [UInt8] {
-            guard let orders = values.withLock({ $0.bridges }) else { return portOctets }
+            guard let standing = values.withLock({ $0.bridges }) else { return portOctets }
             var writer = FrameWriter(kind: HostRequest.bridges.rawValue, number: 0)
-            writer.put(orders)
+            writer.put(standing)
             return portOctets + [HostRequest.bridges.rawValue] + writer.finished
         }
 
         private var portOctets: [UInt8] {
             guard let all = values.withLock({ $0.vmids }) else { return [] }
-            let vmids = all.sorted().prefix(HostRequest.maximumListened)
+            let vmids = all.sorted().prefix(HostRequest.maximumCapturedVMs)
             let numbers = [UInt32(vmids.count)] + vmids
-            var room = HostRequest.maximumPortOrders
-            let fitting = values.withLock { $0.portOrders }.filter { _, portOrders in
-                room -= portOrders.count
+            var room = HostRequest.maximumPortChecks
+            let fitting = values.withLock { $0.portChecks }.filter { _, portChecks in
+                room -= portChecks.count
                 return room >= 0
             }
-            var writer = FrameWriter(kind: HostRequest.portOrders.rawValue, number: 0)
+            var writer = FrameWriter(kind: HostRequest.portChecks.rawValue, number: 0)
             writer.put(fitting)
             return [HostRequest.listen.rawValue] + numbers.withUnsafeBytes(Array.init)
-                + [HostRequest.portOrders.rawValue] + writer.finished
+                + [HostRequest.portChecks.rawValue] + writer.finished
         }
     }
 
@@ -89,12 +88,12 @@ package final class ObserverConnection: Sendable {
         var ends: [Int32] = [-1, -1]
         guard pipe(&ends) == 0 else { throw .failed("pipe", errno) }
         let waitEnd = ends[0]
-        let stopEnd = ends[1]
+        let wakePipe = ends[1]
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
-        self.stopEnd = stopEnd
+        self.wakePipe = wakePipe
         do throws(OwnThreadError) {
-            try OwnThread("pipam-host") { [orders] in
-                Self.run(path, requests, orders, until: waitEnd, consume)
+            try OwnThread("pipam-host") { [standingRequests] in
+                Self.run(path, requests, standingRequests, until: waitEnd, consume)
                 close(waitEnd)
             }.detach()
         } catch {
@@ -104,38 +103,38 @@ package final class ObserverConnection: Sendable {
         }
     }
 
-    deinit { close(stopEnd) }
+    deinit { close(wakePipe) }
 
     /// Has the observer listen on the ports of these VMs, and of no others.
     package func listen(to vmids: Set<UInt32>) {
-        change { $0.vmids = vmids }
+        updateRequests { $0.vmids = vmids }
     }
 
     /// Replaces what the observer has to find out on ports, keyed by VMID.
-    package func hold(_ portOrders: [UInt32: PortOrders]) {
-        change { $0.portOrders = portOrders }
+    package func setPortChecks(_ portChecks: [UInt32: PortChecks]) {
+        updateRequests { $0.portChecks = portChecks }
     }
 
-    /// Replaces the observer's orders: which bridges to listen on for ARP, and what to scan.
-    package func order(_ new: BridgeOrders) {
-        change { $0.bridges = new }
+    /// Replaces the bridge request: which bridges to listen on for ARP, and what to scan.
+    package func setBridgeRequest(_ new: BridgeRequest) {
+        updateRequests { $0.bridges = new }
     }
 
-    private func change(_ body: (inout Orders.Values) -> Void) {
-        let isNew: Bool = orders.values.withLock { values in
+    private func updateRequests(_ body: (inout StandingRequests.Values) -> Void) {
+        let isNew: Bool = standingRequests.values.withLock { values in
             let former = values
             body(&values)
             return values != former
         }
-        if isNew { _ = write(stopEnd, [UInt8(0)], 1) }
+        if isNew { _ = write(wakePipe, [UInt8(0)], 1) }
     }
 
     private static func run(
-        _ path: String, _ requests: [HostRequest], _ orders: Orders, until stop: Int32,
+        _ path: String, _ requests: [HostRequest], _ standing: StandingRequests, until stop: Int32,
         _ consume: (Event) -> Void
     ) {
         repeat {
-            guard let reason = listen(to: path, requests, orders, until: stop, consume) else {
+            guard let reason = listen(to: path, requests, standing, until: stop, consume) else {
                 return
             }
             consume(.ended(reason: reason))
@@ -148,9 +147,9 @@ package final class ObserverConnection: Sendable {
         return poll(&wait, 1, milliseconds) > 0 && read(stop, &octets, octets.count) <= 0
     }
 
-    /// Sends the orders. Returns `false` if the observer does not accept them.
-    private static func give(_ orders: Orders, to socket: Int32) -> Bool {
-        var rest = orders.octets[...]
+    /// Sends the requests. Returns `false` if the observer does not accept them.
+    private static func sendRequests(_ standing: StandingRequests, to socket: Int32) -> Bool {
+        var rest = standing.octets[...]
         while !rest.isEmpty {
             var wait = pollfd(fd: socket, events: Int16(POLLOUT), revents: 0)
             guard poll(&wait, 1, Int32(timeout / .milliseconds(1))) > 0 else { return false }
@@ -165,7 +164,7 @@ package final class ObserverConnection: Sendable {
 
     /// Returns why the stream ended; `nil` if the thread has to stop.
     private static func listen(
-        to path: String, _ requests: [HostRequest], _ orders: Orders, until stop: Int32,
+        to path: String, _ requests: [HostRequest], _ standing: StandingRequests, until stop: Int32,
         _ consume: (Event) -> Void
     ) -> String? {
         let socket = pipam_unix_try_connect(path)
@@ -173,7 +172,7 @@ package final class ObserverConnection: Sendable {
         defer { close(socket) }
         // Nothing was written before, so the socket's buffer has room.
         for request in requests { _ = send(socket, [request.rawValue], 1, Int32(MSG_NOSIGNAL)) }
-        guard give(orders, to: socket) else { return "it has ended" }
+        guard sendRequests(standing, to: socket) else { return "it has ended" }
         var decoder = FrameDecoder()
         var buffer = [UInt8](repeating: 0, count: readOctets)
         while true {
@@ -187,7 +186,7 @@ package final class ObserverConnection: Sendable {
             }
             if waits[0].revents != 0 {
                 if isStopped(stop, after: 0) { return nil }
-                guard give(orders, to: socket) else { return "it has ended" }
+                guard sendRequests(standing, to: socket) else { return "it has ended" }
                 continue
             }
             let count = read(socket, &buffer, buffer.count)

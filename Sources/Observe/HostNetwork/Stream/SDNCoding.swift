@@ -28,7 +28,7 @@ extension FrameWriter {
 
 extension FrameReader {
     mutating func sdnLayout() throws(FrameError) -> SDNLayout {
-        let vnets = try named { reader throws(FrameError) in
+        let vnets = try dictionary { reader throws(FrameError) in
             SDNLayout.VNet(
                 zone: try reader.text(), vlan: VLANID(Int(try reader.u32())),
                 lacksDHCP: try reader.flag())

@@ -14,7 +14,7 @@ struct ContainerNamespace: Hashable {
     let vmid: UInt32
     /// Its number in the host's namespace. The kernel may give it to another namespace after the
     /// container has stopped.
-    let number: Int32
+    let id: Int32
     let pairs: [Pair]
 
     /// The namespaces of all running containers, by number.
@@ -27,20 +27,20 @@ struct ContainerNamespace: Hashable {
         }
         return Dictionary(
             uniqueKeysWithValues: pairs.map { number, found in
-                (number, ContainerNamespace(vmid: found.vmid, number: number, pairs: found.pairs))
+                (number, ContainerNamespace(vmid: found.vmid, id: number, pairs: found.pairs))
             })
     }
 
     /// The interfaces inside, with their addresses; `nil` if the number stands for another
     /// namespace by now.
-    func poll(with kernel: some LinkKernel) throws(HostNetworkError) -> [ObservedInterface]? {
-        let links = try kernel.list(.linksElsewhere(namespace: number)) { LinkElsewhere($0) }
+    func poll(with kernel: some NetlinkClient) throws(HostNetworkError) -> [ObservedInterface]? {
+        let links = try kernel.list(.linksInNamespace(namespace: id)) { LinkWithMAC($0) }
         let isSame = pairs.allSatisfy { pair in
             links.contains { $0.index == pair.inside && $0.below == pair.outside }
         }
         guard isSame else { return nil }
-        let addresses = try kernel.list(.addresses(namespace: number)) {
-            LinkAddress($0, namespace: number)
+        let addresses = try kernel.list(.addresses(namespace: id)) {
+            LinkAddress($0, namespace: id)
         }
         let byLink = Dictionary(grouping: addresses, by: \.link)
         // If the container's interface is a port of a bridge inside, the bridge has the addresses.
@@ -74,7 +74,7 @@ struct LinkAddress: Hashable {
     private static let temporary = UInt32(IFA_F_TEMPORARY)
     /// The highest IFA_PROTO value of the kernel's own addresses. A higher one marks a program that
     /// moves the address between machines, such as keepalived.
-    private static let kernelsOwn = UInt8(IFAPROT_KERNEL_LL)
+    private static let highestKernelProtocol = UInt8(IFAPROT_KERNEL_LL)
 
     /// Reads the body of an RTM_NEWADDR; `nil` for what cannot be used, and for an address of any
     /// other namespace.
@@ -93,7 +93,8 @@ struct LinkAddress: Hashable {
             case Int(IFA_LOCAL): local = IPAddress(octets: value)
             case Int(IFA_ADDRESS): remote = IPAddress(octets: value)
             case Int(IFA_FLAGS): flags = value.u32() ?? flags
-            case Int(IFA_PROTO): isCarried = value.u8().map { $0 > Self.kernelsOwn } ?? false
+            case Int(IFA_PROTO):
+                isCarried = value.u8().map { $0 > Self.highestKernelProtocol } ?? false
             case Int(IFA_TARGET_NETNSID): found = value.i32()
             default: break
             }

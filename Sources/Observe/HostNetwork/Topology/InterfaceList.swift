@@ -8,15 +8,15 @@ extension HostObserver {
     /// none, "?" for a VLAN that cannot be determined.
     package static func interfaces(_ settings: Settings) throws(HostNetworkError) -> String {
         let files = HostFiles(root: settings.root)
-        return try interfaces(askedOf: try NetlinkSocket(), besides: files.switchDatabase)
+        return try interfaces(askedOf: try NetlinkSocket(), besides: files.ovsDatabase)
     }
 
     /// Lists the guests' interfaces, one a line, from the given kernel or a recording of one.
     static func interfaces(
-        askedOf kernel: some LinkKernel, besides database: SwitchDatabase? = nil
+        askedOf kernel: some NetlinkClient, besides database: OVSDatabase? = nil
     ) throws(HostNetworkError) -> String {
         let table = try LinkTable(askedOf: kernel, besides: database)
-        let idle = Set(try kernel.list(.links) { idleLink($0) })
+        let idle = Set(try kernel.list(.links) { linkWithoutCarrier($0) })
         return table.guestPorts.map { port in
             let attachment = FramePath.attachment(of: port, in: table)
             let trunks = attachment.trunks.map {
@@ -37,7 +37,7 @@ extension HostObserver {
 
     /// Reads the body of an RTM_NEWLINK. Returns the name of a link that is down or has no carrier;
     /// `nil` for any other.
-    private static func idleLink(_ body: ArraySlice<UInt8>) -> String? {
+    private static func linkWithoutCarrier(_ body: ArraySlice<UInt8>) -> String? {
         guard let flags = body.u32(at: 8), flags & hasCarrier == 0 else { return nil }
         return Link(body)?.name
     }

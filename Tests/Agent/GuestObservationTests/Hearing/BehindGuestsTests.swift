@@ -21,12 +21,12 @@ import Testing
     }
 
     private mutating func announce(_ numbers: ClosedRange<Int>, from vmid: UInt32 = 100) throws {
-        try hosts.send(numbers.map { .announcement(try ip("10.0.0.\($0)")) }, from: vmid)
+        try hosts.send(numbers.map { .gratuitousARP(try ip("10.0.0.\($0)")) }, from: vmid)
     }
 
     private mutating func reply(for numbers: ClosedRange<Int>) throws {
         let frames = try numbers.map {
-            PortFrame.reply(sender: try ip("10.0.0.\($0)"), to: try ip("10.0.0.1"))
+            PortFrame.arpReply(sender: try ip("10.0.0.\($0)"), to: try ip("10.0.0.1"))
         }
         try hosts.send(frames, from: 100)
     }

@@ -74,7 +74,7 @@ import Testing
 
     @Test mutating func aVMThatMovesToAnUnmappedNetworkIsTold() throws {
         try start()
-        try hosts.send([.discovery(try ip("2001:db8:1:0:be24:11ff:fe00:64"))], from: 100)
+        try hosts.send([.neighbourDiscovery(try ip("2001:db8:1:0:be24:11ff:fe00:64"))], from: 100)
         try lease("192.168.9.5")
         #expect(hosts.answer(100, .aaaa).count == 1 && codes == ["network_unmapped"])
     }
@@ -92,7 +92,7 @@ import Testing
     @Test(arguments: [true, false])
     mutating func noAdvicePinsWhatMayBeALease(usesDHCP: Bool) throws {
         try start(usesDHCP ? ["ipconfig0: ip=dhcp"] : [])
-        try hosts.send([.reply(sender: try ip("10.0.0.5"), to: try ip("10.0.0.2"))], from: 100)
+        try hosts.send([.arpReply(sender: try ip("10.0.0.5"), to: try ip("10.0.0.2"))], from: 100)
         for isOffered in [false, !usesDHCP] {
             let notice = try #require(hosts.notices.first)
             #expect(notice.remedy.contains("not from DHCP, run pipamctl guest set") == isOffered)

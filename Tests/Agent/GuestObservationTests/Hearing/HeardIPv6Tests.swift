@@ -23,7 +23,9 @@ import Zones
         try start()
         try advertise()
         try lease("10.0.0.5")
-        if let ipv6 { try hosts.send([.linkLocalProbe, .discovery(try ip(ipv6))], from: 100) }
+        if let ipv6 {
+            try hosts.send([.linkLocalProbe, .neighbourDiscovery(try ip(ipv6))], from: 100)
+        }
     }
 
     private mutating func advertise(valid: UInt32 = 86_400) throws {
@@ -95,9 +97,9 @@ import Zones
         let other = "2001:db8:1:0:9a1c:77e2:5b0d:e431"
         try mapIPv6()
         try start()
-        try hosts.send([.discovery(try ip(Self.own))], from: 100)
+        try hosts.send([.neighbourDiscovery(try ip(Self.own))], from: 100)
         alive = [other]
-        try hosts.send([.discovery(try ip(other))], from: 100)
+        try hosts.send([.neighbourDiscovery(try ip(other))], from: 100)
         try wait(200)
         #expect(six == [Self.own] && codes == ["guest_address_silent"])
         try lease("10.0.0.5")
@@ -153,11 +155,11 @@ import Zones
         try boot()
         let nic = "net0: virtio=\(ListeningHosts.mac(100)),"
         try hosts.write(100, [nic + place])
-        try hosts.send([.discovery(try ip(Self.own))], from: 100)
+        try hosts.send([.neighbourDiscovery(try ip(Self.own))], from: 100)
         try wait(60)
         #expect(six == [] && hosts.answer(100) == ["10.0.0.5"])
         try hosts.write(100)
-        try hosts.send([.discovery(try ip(Self.own))], from: 100)
+        try hosts.send([.neighbourDiscovery(try ip(Self.own))], from: 100)
         #expect(six == [Self.own])
     }
 
@@ -205,7 +207,7 @@ import Zones
         try start()
         try advertise(valid: 100)
         try lease("10.0.0.5")
-        try hosts.send([.discovery(try ip(Self.own))], from: 100)
+        try hosts.send([.neighbourDiscovery(try ip(Self.own))], from: 100)
         try dhcp(.request, .reply)
         try wait(99)
         #expect(six == [Self.leased, Self.own])

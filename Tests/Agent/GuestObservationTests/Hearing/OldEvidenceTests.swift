@@ -19,7 +19,7 @@ import Testing
         try start()
         try speak("10.0.0.5")
         try wait(700)
-        try hosts.send([.announcement(try ip("10.0.0.10"))], from: 100)
+        try hosts.send([.gratuitousARP(try ip("10.0.0.10"))], from: 100)
         try pass(3_600)
     }
 
@@ -116,7 +116,7 @@ import Testing
         alive.append("10.0.20.7")
         try restart()
         try pass(700)
-        let own = BridgeOrders.Scan.Target(
+        let own = BridgeRequest.Scan.Target(
             try ip("10.0.20.7"), mac: MACAddress("02:42:0a:00:14:07"), tag: VLANID(20))
         #expect(try isUsed("10.0.20.7") && hosts.sightings.sent.contains(own))
         alive.removeLast()
@@ -202,7 +202,7 @@ import Testing
     mutating func aMachineThatAGuestBridgesOutlastsScanAndGuest(text: String) throws {
         try startServer()
         let mac = try #require(MACAddress(text))
-        try hosts.send([.otherRequest(sender: try ip("10.0.0.20"), mac)], from: 100)
+        try hosts.send([.arpRequestFromOtherMAC(sender: try ip("10.0.0.20"), mac)], from: 100)
         try scan()
         try hosts.destroy(100)
         #expect(try isUsed("10.0.0.20"))

@@ -36,10 +36,10 @@ extension WireTests {
     ) throws {
         let address = try ip(text)
         let frames: [PortFrame] = [
-            .leaseRequest(address, transaction: 7, isRenewal: false, isFirmware: false),
+            .dhcpRequest(address, transaction: 7, isRenewal: false, isFirmware: false),
             isHeard
-                ? .leaseGrant(address, transaction: 7, prefixLength: 24, seconds: seconds)
-                : .request(sender: address),
+                ? .dhcpAck(address, transaction: 7, prefixLength: 24, seconds: seconds)
+                : .arpRequest(sender: address),
         ]
         try hosts.send(frames, from: vmid)
     }
@@ -47,14 +47,14 @@ extension WireTests {
     mutating func renew(_ text: String, seconds: UInt32? = nil) throws {
         let address = try ip(text)
         let frames: [PortFrame] = [
-            .leaseRequest(address, transaction: 8, isRenewal: true, isFirmware: false),
-            .leaseGrant(address, transaction: 8, prefixLength: 24, seconds: seconds),
+            .dhcpRequest(address, transaction: 8, isRenewal: true, isFirmware: false),
+            .dhcpAck(address, transaction: 8, prefixLength: 24, seconds: seconds),
         ]
         try hosts.send(frames, from: 100)
     }
 
     mutating func speak(_ text: String, _ vmid: UInt32 = 100, tag: Int = 0) throws {
-        try hosts.send([.request(sender: try ip(text))], tag: VLANID(tag), from: vmid)
+        try hosts.send([.arpRequest(sender: try ip(text))], tag: VLANID(tag), from: vmid)
     }
 
     mutating func wait(_ seconds: Int) throws {

@@ -103,7 +103,7 @@ import Testing
             return .everything
         }
         async let outcome = requests.collect()
-        try await eventually { requests.isAskedFor }
+        try await eventually { requests.hasWaiters }
         await Task { await watch.run() }.value
         #expect(await outcome == "the agent is stopping or reloading")
     }
@@ -126,7 +126,7 @@ import Testing
         let second = Task { await requests.collect() }
         #expect(await first.value == nil)
         try await server.command(#"{"do": "heal"}"#)
-        try await eventually("the second request is taken up") { !requests.isAskedFor }
+        try await eventually("the second request is taken up") { !requests.hasWaiters }
         #expect(await second.value == nil)
     }
 

@@ -12,28 +12,28 @@ struct AddressFacts: Sendable {
     /// What the sources say now: the configuration, and what the guest agent or the kernel sees.
     var report: GuestReport
     /// The guest as the cluster state has it.
-    var known: Guest?
+    var stored: Guest?
     /// When the guest agent last answered, in seconds since 1970; 0 if that is not known.
-    var seenSeconds: UInt64 = 0
+    var agentSeenSeconds: UInt64 = 0
     /// The families whose grace period is over: the guest has reported none of their addresses for
     /// a minute, although its addresses can be read.
-    var overdue: Set<Family> = []
+    var overdueFamilies: Set<Family> = []
     /// The addresses captured on the guest's ports, keyed by NIC; `nil` if capture is off.
     var ports: [String: HeardPort]?
     /// Addresses from the host's neighbour table, keyed by NIC; `nil` if the table is not used.
-    var hints: [String: InterfaceAddress]?
+    var neighbourAddresses: [String: InterfaceAddress]?
     /// Whether hosts may send VMs ARP requests and neighbour solicitations.
-    var mayAsk = false
+    var mayProbe = false
     /// The present time, in seconds since 1970.
     var nowSeconds: UInt64 = 0
-    var boot = Boot.over
+    var boot = BootPhase.finished
 
     /// Where a VM is in its boot period, the time that it is given to acquire addresses.
-    enum Boot: Sendable {
-        case underWay
+    enum BootPhase: Sendable {
+        case booting
         /// The period has just ended, and this host was watching for all of it.
-        case justOver
-        case over
+        case justFinished
+        case finished
 
         /// How long a VM may take to get its addresses.
         static let lengthSeconds: UInt32 = 120

@@ -7,18 +7,18 @@ struct NICFacts {
     /// The NIC as its sources have it now.
     let reported: GuestInterface
     /// The NIC as the cluster state has it.
-    let former: GuestInterface?
+    let stored: GuestInterface?
     let port: HeardPort
 
     fileprivate init(_ reported: GuestInterface, of guest: AddressFacts) {
         self.guest = guest
         self.reported = reported
-        former = guest.known?.interfaces.first(where: reported.isSameNIC)
+        stored = guest.stored?.interfaces.first(where: reported.isSameNIC)
         port = guest.ports?[reported.key] ?? HeardPort()
     }
 
     /// The guest agent or the kernel sees the guest's addresses now.
-    var isSeen: Bool { guest.report.addresses == .observed }
+    var isObserved: Bool { guest.report.addresses == .observed }
 
     /// The VM's guest agent is switched off, or does not run.
     var lacksAgent: Bool {
@@ -28,25 +28,25 @@ struct NICFacts {
     }
 
     /// Whether the NIC has a tap interface to learn from: it is a netN of a VM that is not ignored.
-    var hasPort: Bool {
+    var hasTap: Bool {
         guest.report.guest.kind == .qemu && !guest.report.guest.settings.isIgnored
             && !reported.isOtherNIC
     }
 
     /// The guest runs, and was last known to be stopped.
     var hasJustStarted: Bool {
-        guest.known?.runState == .stopped && guest.report.guest.runState == .running
+        guest.stored?.runState == .stopped && guest.report.guest.runState == .running
     }
 
-    var isListenedTo: Bool { hasPort && guest.ports != nil }
+    var isCaptured: Bool { hasTap && guest.ports != nil }
 
     /// The addresses that the port reports now, merged with the stored ones, which may predate a
     /// restart of the observer or the guest.
     var heard: [HeardAddress] {
-        guard isListenedTo else { return [] }
-        let earlier = former?.heard ?? []
+        guard isCaptured else { return [] }
+        let earlier = stored?.heard ?? []
         return port.addresses.map { now in
-            earlier.first { $0.address == now.address }.map(now.joined) ?? now
+            earlier.first { $0.address == now.address }.map(now.merged) ?? now
         }
             + earlier.filter { port[$0.address] == nil }
     }
@@ -54,24 +54,24 @@ struct NICFacts {
     /// The stored addresses to carry forward: those that are neither configured nor observed now,
     /// and whose source is still enabled. While the guest's addresses cannot be read, this includes
     /// those whose prefix has ended, since the prefix may return.
-    var earlier: [GuestAddress] {
-        guard let former else { return [] }
+    var carriedOver: [GuestAddress] {
+        guard let stored else { return [] }
         let seen = Set(reported.addresses.filter(\.origin.isObserved).map(\.address.address))
-        let ended = former.ended.filter { !isSeen && $0.cause == .prefixEnded }
-        return (former.addresses + ended.map(\.found)).filter { found in
+        let ended = stored.ended.filter { !isObserved && $0.cause == .prefixEnded }
+        return (stored.addresses + ended.map(\.found)).filter { found in
             guard !seen.contains(found.address.address) else { return false }
             return switch found.origin {
             case .agent, .host: true
-            case .heard: isListenedTo
-            case .neighbour: hasPort && guest.hints != nil
+            case .heard: isCaptured
+            case .neighbour: hasTap && guest.neighbourAddresses != nil
             case .cloudInit, .configured, .assigned: false
             }
         }
     }
 
     /// The families of the configured addresses that a starting guest has not set yet.
-    var awaited: [AddressFacts.Family] {
-        guard isSeen, guest.known?.hasBeenObserved == false, !guest.report.guest.isInTransition
+    var pendingConfiguredFamilies: [AddressFacts.Family] {
+        guard isObserved, guest.stored?.hasBeenObserved == false, !guest.report.guest.isInTransition
         else { return [] }
         return reported.addresses.filter {
             $0.origin.isConfigured && reported.sightings(of: $0.address.address.family).isEmpty
@@ -85,18 +85,19 @@ struct NICFacts {
     /// Whether configuration changes override observed addresses. They do if the guest applies them
     /// at this start or the next, or if its guest agent is disabled.
     var followsConfiguration: Bool {
-        guard !isSeen || !awaited.isEmpty else { return false }
-        return isBlind || [guest.known?.runState, guest.report.guest.runState].contains(.stopped)
+        guard !isObserved || !pendingConfiguredFamilies.isEmpty else { return false }
+        return isAgentDisabled
+            || [guest.stored?.runState, guest.report.guest.runState].contains(.stopped)
     }
 
-    private var isBlind: Bool { guest.report.addresses == .unknown(reason: .agentDisabled) }
+    private var isAgentDisabled: Bool { guest.report.addresses == .unknown(reason: .agentDisabled) }
 
     /// The configured addresses that are new. Once the guest agent is switched off, so are those
     /// that it never saw, and that nothing heard has contradicted.
     var newlyConfigured: [IPAddress] {
         guard followsConfiguration else { return [] }
-        let known = (former?.addresses ?? []).filter {
-            !isBlind || !$0.origin.isConfigured || $0.isGivenUp
+        let known = (stored?.addresses ?? []).filter {
+            !isAgentDisabled || !$0.origin.isConfigured || $0.isGivenUp
         }
         return reported.addresses.filter(\.origin.isConfigured).map(\.address.address).filter {
             address in
@@ -108,17 +109,17 @@ struct NICFacts {
     /// which it would run for one of its own. False if the port's list is full, since the address
     /// may have been evicted.
     func hasBootedWithout(_ address: IPAddress) -> Bool {
-        guest.boot == .justOver && port[address] == nil
+        guest.boot == .justFinished && port[address] == nil
             && (1..<HeardAddress.limit).contains(port.addresses.count)
             && port.addresses.count { $0.address.isIPv6 } < HeardAddress.ipv6Limit
     }
 
     /// Whether the VM has answered an ARP check for the address since its last new lease.
-    func answers(for address: IPAddress) -> Bool {
-        guard let question = port.arpResults.last(where: { $0.old == address }) else {
+    func hasAnsweredARP(for address: IPAddress) -> Bool {
+        guard let result = port.arpResults.last(where: { $0.old == address }) else {
             return port.checks[address] == .answered
         }
-        return question.answer == .old || question.answer == .both
+        return result.answer == .old || result.answer == .both
     }
 }
 
@@ -127,7 +128,7 @@ extension AddressFacts {
     /// added back, since sources report those only while they have an address.
     var nics: [NICFacts] {
         var nics = report.guest.interfaces
-        for var nic in known?.interfaces ?? []
+        for var nic in stored?.interfaces ?? []
         where nic.isOtherNIC && !nics.contains(where: { $0.key == nic.key }) {
             nic.addresses = []
             nics.append(nic)
@@ -142,7 +143,7 @@ extension GuestAddress {
 
 extension HeardAddress {
     /// Merges in the stored evidence and time, so that they survive an observer or guest restart.
-    fileprivate func joined(with earlier: HeardAddress) -> HeardAddress {
+    fileprivate func merged(with earlier: HeardAddress) -> HeardAddress {
         var joined = earlier.weight > weight ? earlier : self
         joined.sinceSeconds = evidence >= .lease ? sinceSeconds : earlier.sinceSeconds
         joined.prefixLength = prefixLength ?? earlier.prefixLength

@@ -36,10 +36,10 @@ extension Home {
 
     /// The addresses of which no source can tell that the guest has lost them.
     private func unknowable(of guest: Machine) -> [String] {
-        let isSeen = guest.isRunning && guest.isSeenInside
+        let isObserved = guest.isRunning && guest.isSeenInside
         // name-rules.md: what a guest agent or the kernel has reported stays through stops, and
         // through silence unless the VM is asked.
-        let isRemembered = !isSeen && [.container, .agentVM].contains(guest.kind)
+        let isRemembered = !isObserved && [.container, .agentVM].contains(guest.kind)
         let isAsked = asks && guest.isRunning && !world.hasLostAddresses(guest)
         // name-rules.md: a prefix that no host has heard never ends.
         var prefixes = (1...world.prefix).filter {
@@ -47,7 +47,7 @@ extension Home {
         }
         // name-rules.md: an address that is out of sight stays while its prefix is deprecated.
         let isDeprecated = world.wanReturnsAt > 0 && world.time < world.wanReturnsAt + 75
-        if !guest.isMoved, isSeen ? isDeprecated : !isAsked { prefixes.append(world.prefix) }
+        if !guest.isMoved, isObserved ? isDeprecated : !isAsked { prefixes.append(world.prefix) }
         // name-rules.md: a prefix that runs out spares DHCPv6 leases.
         return prefixes.flatMap { prefix in
             let hasRunOut = hasPrefixRunOut && prefix == world.prefix && !guest.isMoved

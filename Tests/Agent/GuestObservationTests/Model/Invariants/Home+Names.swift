@@ -83,7 +83,7 @@ extension Home {
         for address in lost where users[address] != nil {
             // name-rules.md: while a lease runs or its time is unknown, another user is only a
             // notice.
-            let isOver =
+            let isFinished =
                 guest.kind != .container && guest.evidence.wasHeardLeasing
                 && world.time > max(guest.times.power, guest.times.port) + world.leaseSeconds
             // A guest that is not known at the address has a check of its own.
@@ -92,7 +92,7 @@ extension Home {
                     && !self.found($0.key, answers).contains("\(address)")
             }
             try expect(
-                isUnknown || !isOver && answers.tell(of: vmid),
+                isUnknown || !isFinished && answers.tell(of: vmid),
                 "the name of \(vmid), which is stopped, leads to another machine at \(address)")
         }
     }

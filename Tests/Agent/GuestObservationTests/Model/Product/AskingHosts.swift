@@ -9,7 +9,7 @@ struct AskingHosts {
     /// The addresses that answer only at a MAC address of their own, instead of the NIC's.
     var macvlans: [IPAddress: MACAddress] = [:]
     /// The requests that were sent on ports.
-    private(set) var sent: [BridgeOrders.Scan.Target] = []
+    private(set) var sent: [BridgeRequest.Scan.Target] = []
     private var schedules: [String: SightingSchedule] = [:]
     private var index: UInt64?
 
@@ -21,7 +21,7 @@ struct AskingHosts {
     mutating func stop() { schedules = [:] }
 
     func nextTurn(after now: Moment) -> ContinuousClock.Instant? {
-        schedules.values.compactMap(\.nextSeconds).min().map {
+        schedules.values.compactMap(\.nextDueSeconds).min().map {
             now.instant + .seconds(Int($0) - Int(now.seconds))
         }
     }
@@ -38,8 +38,8 @@ struct AskingHosts {
                     SightingBehindGuest.all(in: state, atSeconds: now) { $0.node == node })
             }
             for var inquiry in schedules[node]?.due(atSeconds: now) ?? [] {
-                let route = PortRoute(for: inquiry, among: state.networks.all())
-                sent += route.targets(for: inquiry.questions)
+                let route = GuestPortProbeSettings(for: inquiry, among: state.networks.all())
+                sent += route.targets(for: inquiry.nextTargets)
                 finish(&inquiry, respond)
                 schedules[node]?.recordOutcome(inquiry, isReported: true, atSeconds: now)
                 outcomes += [inquiry.outcome].compactMap(\.self)
@@ -53,16 +53,16 @@ struct AskingHosts {
         -> [DeviceReport]
     {
         let all = SightingBehindGuest.all(in: state, atSeconds: now) { _ in true }
-        return SightingInquiry.all(among: all) { _ in true }.compactMap { inquiry in
+        return SightingCheck.all(among: all) { _ in true }.compactMap { inquiry in
             var inquiry = inquiry
             finish(&inquiry, respond)
             return inquiry.outcome
         }
     }
 
-    private func finish(_ inquiry: inout SightingInquiry, _ respond: ListeningHosts.Responder) {
-        while !inquiry.isOver {
-            let answers = inquiry.questions.filter {
+    private func finish(_ inquiry: inout SightingCheck, _ respond: ListeningHosts.Responder) {
+        while !inquiry.isFinished {
+            let answers = inquiry.nextTargets.filter {
                 $0.mac == (macvlans[$0.address] ?? inquiry.interface.mac)
                     && respond(inquiry.guest.id.vmid, $0.address)
             }

@@ -25,14 +25,14 @@ struct ListeningBridges {
         uses.expire(atSeconds: now)
         uses.record(BridgeSighting(address, mac: mac, isReply: false), in: pool, atSeconds: now)
         for node in ListeningHosts.nodes {
-            schedules[node]?.resetBackoff(mac, heardAt: ScopedAddress(address))
+            schedules[node]?.resetBackoff(mac, lastMessageAt: ScopedAddress(address))
             for found in uses.findings(on: node, everywhere: false, in: hosts.state, atSeconds: now)
-                + uses.findingsOfGuests(in: hosts.state, atSeconds: now)
+                + uses.guestMACFindings(in: hosts.state, atSeconds: now)
             {
                 try hosts.report(DeviceReport([found.device], in: found.pool))
             }
         }
-        uses.settle()
+        uses.finishBatch()
     }
 
     /// Asks what is due.

@@ -36,7 +36,7 @@ struct ListeningHosts {
     private var merges: [String: GuestMerge] = [:]
     private var prefixes: [String: HostPrefixes] = [:]
     /// By VMID and NIC.
-    private var ports: [UInt32: [PortMemory]] = [:]
+    private var ports: [UInt32: [PortAddressTracker]] = [:]
     private var guests: [UInt32: (node: String, guest: HostGuest)] = [:]
     private(set) var sightings = AskingHosts()
 
@@ -134,14 +134,16 @@ struct ListeningHosts {
     /// Proxmox's list of guests lacks these.
     mutating func reportGone(_ vmids: [UInt32]) throws {
         let ids = vmids.compactMap { state.guest(numbered: $0)?.guest.id }
-        for node in merges.keys { _ = merges[node]?.add(Findings(time: now.instant, gone: ids)) }
+        for node in merges.keys {
+            _ = merges[node]?.add(Observations(time: now.instant, gone: ids))
+        }
         if !ids.isEmpty { try apply(.reportGone(ids)) }
     }
 
     /// Starts or stops a VM.
     mutating func run(_ vmid: UInt32, _ isRunning: Bool = true) throws {
         guests[vmid]?.guest.isRunning = isRunning
-        guests[vmid]?.guest.inside = nil
+        guests[vmid]?.guest.containerInterfaces = nil
         attach(vmid)
         try plug(vmid)
     }
@@ -184,8 +186,8 @@ struct ListeningHosts {
                 addresses: texts.compactMap { InterfaceAddress($0) })
         }
         if host.kind == .lxc {
-            guests[vmid]?.guest.inside = inside
-            if inside != host.inside { try sendReport(vmid) }
+            guests[vmid]?.guest.containerInterfaces = inside
+            if inside != host.containerInterfaces { try sendReport(vmid) }
             return
         }
         guard var guest = state.guest(numbered: vmid)?.reported else { return }
@@ -211,7 +213,7 @@ struct ListeningHosts {
     {
         for frame in frames {
             // As the port's filter does.
-            if case .source = frame, ports[vmid]?[nic].wantsSample(at: now.instant) != true {
+            if case .packetSource = frame, ports[vmid]?[nic].wantsSample(at: now.instant) != true {
                 continue
             }
             ports[vmid]?[nic].record(frame, tag: tag, at: now)
@@ -225,7 +227,7 @@ struct ListeningHosts {
     {
         let mac = try #require(MACAddress(bits: 0x0242 << 32 | UInt64(address.number)))
         sightings.macvlans[address] = mac
-        try send([.otherRequest(sender: address, mac)], tag: tag, from: vmid)
+        try send([.arpRequestFromOtherMAC(sender: address, mac)], tag: tag, from: vmid)
     }
 
     /// Asks for all sightings behind running guests, as a scan does.
@@ -246,11 +248,12 @@ struct ListeningHosts {
         for frame in frames {
             let sighting: BridgeSighting
             switch frame {
-            case .request(let sender), .announcement(let sender):
+            case .arpRequest(let sender), .gratuitousARP(let sender):
                 sighting = BridgeSighting(sender, mac: mac, isReply: false, vlan: tag, nic: port)
-            case .reply(let sender, _, false):
+            case .arpReply(let sender, _, false):
                 sighting = BridgeSighting(sender, mac: mac, isReply: true, vlan: tag, nic: port)
-            case .otherRequest(let sender, let other) where state.rules.replay.keepsSightings:
+            case .arpRequestFromOtherMAC(let sender, let other)
+            where state.rules.replay.keepsSightings:
                 sighting = BridgeSighting(sender, mac: other, isReply: false, vlan: tag, nic: port)
             default: continue
             }
@@ -259,9 +262,9 @@ struct ListeningHosts {
         }
         let node = try #require(guests[vmid]).node
         let findings =
-            uses.findingsOfGuests(in: state, atSeconds: now.seconds)
+            uses.guestMACFindings(in: state, atSeconds: now.seconds)
             + uses.findings(on: node, everywhere: false, in: state, atSeconds: now.seconds)
-            .filter { $0.doubt == nil }
+            .filter { $0.kernelCheck == nil }
         for (pool, found) in Dictionary(grouping: findings, by: \.pool) {
             try report(DeviceReport(found.map(\.device), in: pool))
         }
@@ -272,7 +275,7 @@ struct ListeningHosts {
         for node in prefixes.keys.sorted() {
             var links =
                 state.links[node] ?? HostLinks(node: node, links: [], hasPendingChanges: false)
-            prefixes[node]?.adopt(links.prefixes, at: now.instant)
+            prefixes[node]?.mergeStored(links.prefixes, at: now.instant)
             guard
                 prefixes[node]?.record([.init(bridge: "vmbr0"): heard], on: links, at: now.instant)
                     == true
@@ -300,13 +303,15 @@ struct ListeningHosts {
     mutating func pass(_ seconds: Int, _ respond: Responder) throws {
         let end = now.seconds + UInt64(seconds)
         while now.seconds < end {
-            let orders = merges.mapValues(\.orders)
+            let orders = merges.mapValues(\.portChecks)
             let asked = questions.count
             try tick(respond)
-            guard orders == merges.mapValues(\.orders), asked == questions.count else { continue }
+            guard orders == merges.mapValues(\.portChecks), asked == questions.count else {
+                continue
+            }
             let times =
-                ports.values.joined().map { $0.nextChange(after: now.instant) }
-                + merges.values.map(\.nextReview) + [sightings.nextTurn(after: now)]
+                ports.values.joined().map { $0.nextDeadline(after: now.instant) }
+                + merges.values.map(\.nextExpiry) + [sightings.nextTurn(after: now)]
             let idle = times.compactMap(\.self).min().map {
                 Int(($0 - now.instant).components.seconds) - 1
             }
@@ -319,7 +324,7 @@ struct ListeningHosts {
     mutating func tick(_ respond: Responder) throws {
         let end = Moment(now.instant + .seconds(1), seconds: now.seconds + 1)
         // The observer wakes at once for a lease that waits.
-        while ports.values.joined().contains(where: \.holdsLease), now.instant < end.instant {
+        while ports.values.joined().contains(where: \.delaysNewLease), now.instant < end.instant {
             now = Moment(now.instant + .milliseconds(125), seconds: now.seconds)
             try ask(respond)
         }
@@ -346,26 +351,26 @@ struct ListeningHosts {
     }
 
     private func needsReview(_ vmid: UInt32) -> Bool {
-        state.guest(numbered: vmid)?.guest.needsReview ?? false
+        state.guest(numbered: vmid)?.guest.needsPeriodicCheck ?? false
     }
 
     private mutating func ask(_ respond: Responder) throws {
         for vmid in ports.keys.sorted() {
-            let orders = guests[vmid].flatMap { merges[$0.node]?.orders[vmid] } ?? PortOrders()
+            let orders = guests[vmid].flatMap { merges[$0.node]?.portChecks[vmid] } ?? PortChecks()
             for nic in (ports[vmid] ?? []).indices {
-                ports[vmid]?[nic].hold(orders["net\(nic)"])
+                ports[vmid]?[nic].setChecks(orders["net\(nic)"])
                 for request in ports[vmid]?[nic].advance(to: now) ?? [] {
                     questions.append(request.target)
                     senders.insert(request.sender)
                     guard respond(vmid, request.target), sightings.macvlans[request.target] == nil
                     else { continue }
-                    let answer = PortFrame.reply(sender: request.target, to: request.sender)
+                    let answer = PortFrame.arpReply(sender: request.target, to: request.sender)
                     ports[vmid]?[nic].record(answer, tag: request.tag, at: now)
                 }
                 for target in (ports[vmid]?[nic].drainSolicitations() ?? []).map(\.target) {
                     questions.append(target)
                     if respond(vmid, target) {
-                        ports[vmid]?[nic].record(.discovery(target), at: now)
+                        ports[vmid]?[nic].record(.neighbourDiscovery(target), at: now)
                     }
                 }
             }
@@ -398,7 +403,7 @@ struct ListeningHosts {
         let guest = try #require(guests[vmid]).guest
         let isOpen = isListening && guest.isRunning && guest.kind == .qemu
         let macs = GuestConfiguration(guest.settings, kind: guest.kind).interfaces.compactMap(\.mac)
-        ports[vmid] = isOpen ? macs.map { PortMemory(of: $0, at: now.instant) } : nil
+        ports[vmid] = isOpen ? macs.map { PortAddressTracker(of: $0, at: now.instant) } : nil
         guests[vmid]?.guest.heard = [:]
         try sendReport(vmid)
     }
@@ -417,8 +422,9 @@ struct ListeningHosts {
     }
 
     private mutating func merge(_ facts: [GuestFact], on node: String) throws {
-        let findings = Findings(
-            time: now.instant, facts: facts, hostNews: .heard(node: node, zones: [:], places: nil))
+        let findings = Observations(
+            time: now.instant, facts: facts,
+            observerStatus: .reporting(node: node, zones: [:], locations: nil))
         var hasChanged = false
         for vmid in merges[node]?.add(findings).vmids ?? [] {
             // A stop and what the stopped guest yields are two reports; a third would never end.

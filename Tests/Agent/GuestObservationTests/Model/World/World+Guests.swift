@@ -36,7 +36,7 @@ extension World {
             signs.append(.migrates(vmid))
             guests[vmid]?.times.port = time
             guard guest.serial.isMultiple(of: 2), !guest.client.isDead else { return }
-            send(by: vmid) { [.announcement($0)] }
+            send(by: vmid) { [.gratuitousARP($0)] }
         case (.moves, let guest?) where guest.fixed?.isInRack != true: move(vmid, guest)
         case (.bootsAlone, let guest?) where guest.kind == .container && !guest.isRunning:
             note("\(vmid) boots before the router")
@@ -82,18 +82,18 @@ extension World {
             note("\(vmid) gets the shared address \(Self.shared)")
             guests[vmid]?.borrowed.insert(Self.shared)
             for other in guests.keys { guests[other]?.hasShared = other == vmid }
-            signs.append(.frames(vmid, nic: 0, [.announcement(Self.shared)]))
+            signs.append(.frames(vmid, nic: 0, [.gratuitousARP(Self.shared)]))
         case .serves(let number) where guest.kind != .quietVM && guest.evidence.isPlain:
             let address = IPAddress.lan(number)
             note("a load balancer in \(vmid) announces \(address)")
             serve(address, by: guest)
-            signs.append(.frames(vmid, nic: 0, [.announcement(address)]))
+            signs.append(.frames(vmid, nic: 0, [.gratuitousARP(address)]))
         case .forges(let victim) where speaks && victim != vmid:
             guard let other = guests[victim], other.isRunning, let address = other.addresses[0]
             else { return }
             note("\(vmid) forges \(address)")
             guests[vmid]?.borrowed.insert(address)
-            signs.append(.frames(vmid, nic: 0, [.request(sender: address)]))
+            signs.append(.frames(vmid, nic: 0, [.arpRequest(sender: address)]))
         default: break
         }
     }
@@ -156,7 +156,9 @@ extension World {
         if way != .off { signs.append(.frames(vmid, nic: 0, [.linkLocalProbe])) }
         renew(vmid)
         // Without IPv6 and without a lease, only this shows a boot.
-        if let fixed = guests[vmid]?.fixed { signs.append(.frames(vmid, nic: 0, [.probe(fixed)])) }
+        if let fixed = guests[vmid]?.fixed {
+            signs.append(.frames(vmid, nic: 0, [.arpProbe(fixed)]))
+        }
         advertise()
         poll(vmid)
     }
@@ -179,7 +181,7 @@ extension World {
         let released = releases && !guest.client.isDead ? guest.leases : []
         note("\(vmid) stops" + (released.isEmpty ? "" : ", and releases its lease"))
         for (nic, address) in released {
-            signs.append(.frames(vmid, nic: nic, [.leaseEnd(address)]))
+            signs.append(.frames(vmid, nic: nic, [.dhcpRelease(address)]))
         }
         // Another guest may not have shown yet that it has left one of its addresses.
         for (number, other) in running where number != vmid && !other.evidence.isPlain {
@@ -205,7 +207,7 @@ extension World {
             prefix: guest.evidence.prefix)
         guests[vmid] = guest
         if announces {
-            signs.append(.frames(vmid, nic: 0, [.probe(address), .announcement(address)]))
+            signs.append(.frames(vmid, nic: 0, [.arpProbe(address), .gratuitousARP(address)]))
         }
     }
 

@@ -48,7 +48,9 @@ extension World {
                 return PortFrame.dhcpv6(.init(kind, transaction: UInt32(time), addresses: [given]))
             }
             signs.append(
-                .frames(vmid, nic: 0, (guest.ipv6 == .leased ? lease : []) + [.discovery(address)]))
+                .frames(
+                    vmid, nic: 0,
+                    (guest.ipv6 == .leased ? lease : []) + [.neighbourDiscovery(address)]))
             poll(vmid)
         }
     }
@@ -72,18 +74,18 @@ extension World {
         guard var guest = guests[vmid] else { return }
         let address = (keeps ? guest.addresses[nic] : nil) ?? offer(choice, nic: nic)
         note("\(vmid) leases \(address)")
-        let isWhole = guest.nicCount == 1 || guest.times.power == time
+        let isComplete = guest.nicCount == 1 || guest.times.power == time
         guest.addresses[nic] = address
         guest.times.change = time
         if nic == 0 { guest.fixed = nil }
-        let isKnown = isHeard && (isWhole || guest.evidence.wasHeardLeasing)
+        let isKnown = isHeard && (isComplete || guest.evidence.wasHeardLeasing)
         guest.evidence = .init(
             wasHeardLeasing: isKnown, tookUnheard: !isKnown && hasUsedAddress(guest),
             isPlain: isKnown && !guest.isSeenInside, prefix: guest.evidence.prefix)
-        if isWhole { guest.times.renewal = time }
+        if isComplete { guest.times.renewal = time }
         guests[vmid] = guest
         exchange(vmid, nic: nic, address, isRenewal: false)
-        if !isWhole { renew(vmid) }
+        if !isComplete { renew(vmid) }
         if nic == 0 {
             signs.append(.update(habits.contains(.routerNamesGuests) ? guest.name : nil, address))
         }
@@ -100,8 +102,8 @@ extension World {
     {
         let number = UInt32(time)
         let frames: [PortFrame] = [
-            .leaseRequest(address, transaction: number, isRenewal: isRenewal, isFirmware: false),
-            .leaseGrant(
+            .dhcpRequest(address, transaction: number, isRenewal: isRenewal, isFirmware: false),
+            .dhcpAck(
                 address, transaction: number, prefixLength: 24, seconds: UInt32(leaseSeconds)),
         ]
         signs.append(.frames(vmid, nic: nic, frames))

@@ -136,10 +136,12 @@ struct World {
             }
             guard guest.kind != .quietVM, !hasLostAddresses(guest) else { continue }
             if beat.isMultiple(of: 1 + guest.serial % 3) {
-                send(by: vmid) { [.request(sender: $0)] }
+                send(by: vmid) { [.arpRequest(sender: $0)] }
             }
             let usesShared = guest.hasShared && beat.isMultiple(of: 2)
-            send(by: vmid) { [.source(usesShared && $0 == guest.addresses[0] ? Self.shared : $0)] }
+            send(by: vmid) {
+                [.packetSource(usesShared && $0 == guest.addresses[0] ? Self.shared : $0)]
+            }
         }
         if beat.isMultiple(of: 4) { letDevicesSpeak() }
     }
@@ -155,7 +157,7 @@ struct World {
             renew(vmid)
             poll(vmid)
             guard guest.kind != .quietVM, !hasLostAddresses(guest) else { continue }
-            send(by: vmid) { [.request(sender: $0)] }
+            send(by: vmid) { [.arpRequest(sender: $0)] }
         }
         letDevicesSpeak()
         writeLeases()
