@@ -189,7 +189,7 @@ private func hearRouter(_ octets: [UInt8]) {
         precondition(prefix.network.network.isIPv6 && !prefix.network.network.isLinkLocal)
         precondition(prefix.preferredSeconds <= prefix.validSeconds)
     }
-    passToAgent(.advertised([LinkPrefix.Link(bridge: "vmbr0"): [advertisement]]))
+    passToAgent(.routerAdvertisements([LinkPrefix.Link(bridge: "vmbr0"): [advertisement]]))
 }
 
 /// The frame with the right length and ICMPv6 checksum, which mutations hardly ever find.
