@@ -16,22 +16,9 @@ extension JSONValue {
         case .real(let number) where !number.isFinite: json.raw("null")
         case .real(let number): json.number(number)
         case .string(let text): json.string(text)
-        case .array(let elements):
-            json.raw("[")
-            for (place, element) in elements.enumerated() {
-                if place > 0 { json.raw(",") }
-                element.write(to: &json)
-            }
-            json.raw("]")
+        case .array(let elements): json.array(elements) { $1.write(to: &$0) }
         case .object(let members):
-            json.raw("{")
-            for (place, member) in members.sorted(by: { $0.key < $1.key }).enumerated() {
-                if place > 0 { json.raw(",") }
-                json.string(member.key)
-                json.raw(":")
-                member.value.write(to: &json)
-            }
-            json.raw("}")
+            json.object(members.sorted { $0.key < $1.key }) { $1.write(to: &$0) }
         }
     }
 }

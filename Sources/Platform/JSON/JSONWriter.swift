@@ -21,6 +21,32 @@ package struct JSONWriter {
         octets.append(contentsOf: String(number).utf8)
     }
 
+    /// Adds an array; `write` adds one element.
+    package mutating func array<Element>(
+        _ elements: [Element], write: (inout Self, Element) -> Void
+    ) {
+        raw("[")
+        for (place, element) in elements.enumerated() {
+            if place > 0 { raw(",") }
+            write(&self, element)
+        }
+        raw("]")
+    }
+
+    /// Adds an object with its members in this order; `write` adds one value.
+    package mutating func object<Value>(
+        _ members: [(String, Value)], write: (inout Self, Value) -> Void
+    ) {
+        raw("{")
+        for (place, (name, value)) in members.enumerated() {
+            if place > 0 { raw(",") }
+            string(name)
+            raw(":")
+            write(&self, value)
+        }
+        raw("}")
+    }
+
     /// Adds a string, quoted and escaped.
     package mutating func string(_ text: String) {
         octets.append(UInt8(ascii: "\""))

@@ -34,12 +34,9 @@ extension PowerDNSProvider {
         json.raw(
             ",\"kind\":\"Native\",\"soa_edit_api\":\"DEFAULT\",\"api_rectify\":true,\"account\":")
         json.string(Mark.account(of: settings.cluster))
-        json.raw(",\"nameservers\":[")
-        for (index, server) in settings.nameservers.enumerated() {
-            if index > 0 { json.raw(",") }
-            json.string("\(server)")
-        }
-        json.raw("]}")
+        json.raw(",\"nameservers\":")
+        json.array(settings.nameservers) { $0.string("\($1)") }
+        json.raw("}")
         return json.octets
     }
 

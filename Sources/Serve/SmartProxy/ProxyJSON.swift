@@ -1,8 +1,11 @@
+import JSON
+
 /// JSON for Foreman, with members in a given order.
 enum ProxyJSON: Sendable {
     case null
     case bool(Bool)
-    case number(String)
+    case integer(Int)
+    case real(Double)
     case text(String)
     case list([ProxyJSON])
     case object([(name: String, value: ProxyJSON)])
@@ -12,36 +15,21 @@ enum ProxyJSON: Sendable {
         .object(members.compactMap { name, value in value.map { (name, $0) } })
     }
 
-    static func integer(_ number: some BinaryInteger) -> Self { .number("\(number)") }
-
-    var octets: [UInt8] { Array(encoded.utf8) }
-
-    private var encoded: String {
-        switch self {
-        case .null: "null"
-        case .bool(let flag): flag ? "true" : "false"
-        case .number(let digits): digits
-        case .text(let text): Self.quoted(text)
-        case .list(let values): "[" + values.map(\.encoded).joined(separator: ",") + "]"
-        case .object(let members):
-            "{"
-                + members.map { Self.quoted($0.name) + ":" + $0.value.encoded }
-                .joined(separator: ",") + "}"
-        }
+    var octets: [UInt8] {
+        var json = JSONWriter()
+        write(to: &json)
+        return json.octets
     }
 
-    private static func quoted(_ text: String) -> String {
-        var quoted = "\""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "\"": quoted += "\\\""
-            case "\\": quoted += "\\\\"
-            case _ where scalar.value < 0x20:
-                let digits = String(scalar.value, radix: 16)
-                quoted += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
-            default: quoted.unicodeScalars.append(scalar)
-            }
+    private func write(to json: inout JSONWriter) {
+        switch self {
+        case .null: json.raw("null")
+        case .bool(let flag): json.raw(flag ? "true" : "false")
+        case .integer(let number): json.number(number)
+        case .real(let number): json.number(number)
+        case .text(let text): json.string(text)
+        case .list(let values): json.array(values) { $1.write(to: &$0) }
+        case .object(let members): json.object(members) { $1.write(to: &$0) }
         }
-        return quoted + "\""
     }
 }

@@ -66,7 +66,7 @@ enum HistoryLine {
         ]
         json.members(texts)
         let lists: KeyValuePairs<StaticString, [String]> = [
-            ",\"from\":[": item.from, ",\"to\":[": item.to,
+            ",\"from\":": item.from, ",\"to\":": item.to,
         ]
         for (name, list) in lists { json.list(name, list) }
         if let values = item.values { json.append(values) }
@@ -103,14 +103,10 @@ extension JSONWriter {
         }
     }
 
-    /// Writes a list of texts after `start`, which ends with the opening bracket.
+    /// Writes a list of texts after `start`, which ends with the colon.
     fileprivate mutating func list(_ start: StaticString, _ texts: [String]) {
         raw(start)
-        for (place, text) in texts.enumerated() {
-            if place > 0 { raw(",") }
-            string(text)
-        }
-        raw("]")
+        array(texts) { $0.string($1) }
     }
 
     fileprivate mutating func append(_ values: HistoryValues) {
@@ -139,7 +135,7 @@ extension JSONWriter {
             string(text)
         }
         let lists: KeyValuePairs<StaticString, [String]?> = [
-            "\"aliases\":[": state.aliases, "\"addresses\":[": state.addresses,
+            "\"aliases\":": state.aliases, "\"addresses\":": state.addresses,
         ]
         for case (let name, let texts?) in lists {
             if !isFirst { raw(",") }

@@ -80,12 +80,9 @@ struct GroupEncoder {
             json.raw(",\"changetype\":\"DELETE\"},")
             return
         }
-        json.raw(",\"ttl\":0,\"changetype\":\"REPLACE\",\"records\":[],\"comments\":[")
-        for (index, comment) in others.enumerated() {
-            if index > 0 { json.raw(",") }
-            comment.write(to: &json)
-        }
-        json.raw("]},")
+        json.raw(",\"ttl\":0,\"changetype\":\"REPLACE\",\"records\":[],\"comments\":")
+        json.array(others) { $1.write(to: &$0) }
+        json.raw("},")
     }
 
     /// Opens an `rrsets` element, and writes its name and type.
@@ -103,25 +100,16 @@ struct GroupEncoder {
         json.raw(",\"changetype\":\"REPLACE\"")
         if withRecords { write(RecordData.texts(of: set), to: &json) }
         if !usesRegistry {
-            json.raw(",\"comments\":[")
-            Mark.comment(set, of: cluster).write(to: &json)
-            for comment in otherComments[set.key] ?? [] {
-                json.raw(",")
-                comment.write(to: &json)
-            }
-            json.raw("]")
+            let comments = [Mark.comment(set, of: cluster)] + (otherComments[set.key] ?? [])
+            json.raw(",\"comments\":")
+            json.array(comments) { $1.write(to: &$0) }
         }
         json.raw("},")
     }
 
     private func write(_ texts: [String], to json: inout JSONWriter) {
-        json.raw(",\"records\":[")
-        for (index, text) in texts.enumerated() {
-            json.raw(index == 0 ? "{\"content\":" : ",{\"content\":")
-            json.string(text)
-            json.raw("}")
-        }
-        json.raw("]")
+        json.raw(",\"records\":")
+        json.array(texts) { json, text in json.object([("content", text)]) { $0.string($1) } }
     }
 
     /// Encodes the set's TXT mark, if the zone uses those. Returns the number of elements written.

@@ -61,7 +61,7 @@ package final class RequestLog: Sendable {
             "logs": .list(
                 entries.map { entry in
                     .members([
-                        "timestamp": .number("\(entry.seconds)"),
+                        "timestamp": .real(entry.seconds),
                         "level": .text(
                             entry.status >= 500 ? "ERROR" : entry.status >= 400 ? "WARN" : "INFO"),
                         "message": .text(entry.text), "request_id": entry.request.map { .text($0) },
