@@ -107,10 +107,9 @@ let edges: [Target] = [
         protobuf, settings: strict),
     module(
         "Publish/Signing", "Inventory", "Records", "Zones", "OpenSSL", "Threads", "CSystemCalls"),
-    // pipamctl links the next three. To start quickly, they use no server or TLS library.
     module(
-        "Serve/Control", "GuardedFiles", "TerminalText", "Threads", "CSystemCalls", "Inventory",
-        "URLEncoding"),
+        "Serve/Control", "GuardedFiles", "TerminalText", "CSystemCalls", "Inventory", "URLEncoding",
+        "HTTPClient"),
     module("Serve/ControlText", "Problems", "Control", "TerminalText"),
     module(
         "Serve/ResolverSetup", "Problems", "Control", "Inventory", "TerminalText", "Threads",
@@ -120,8 +119,8 @@ let edges: [Target] = [
         "TerminalText", "COpenAPI", "CSystemCalls", "JSON", "URLEncoding", log, lifecycle,
         exclude: ["openapi.yaml"]),
     module(
-        "Serve/SmartProxy", "Inventory", "HTTPServer", "TerminalText", "URLEncoding", log, lifecycle
-    ),
+        "Serve/SmartProxy", "Inventory", "HTTPServer", "TerminalText", "URLEncoding", "JSON", log,
+        lifecycle),
     module(
         "Serve/WebServing", "Control", "HTTPClient", "HTTPServer", "OpenSSL", "GuardedFiles",
         "Inventory", "Threads", "JSON", "URLEncoding", log, lifecycle, exclude: ["page"]),
@@ -474,7 +473,7 @@ let tests: [Target] = [
     suite("Serve/ResolverSetupTests", "Control", "Inventory", "ResolverSetup", "TerminalText"),
     suite(
         "Serve/ControlTests", "Control", "ControlText", "ControlServing", "HTTPClient",
-        "HTTPServer", "TerminalText", "CSystemCalls", "TestServers", "TestSupport",
+        "HTTPServer", "TerminalText", "CSystemCalls", "TestServers", "TestSupport", "Threads",
         "control-fixture", "JSON", log),
     // Foreman's requests, with a made-up cluster behind them.
     suite(

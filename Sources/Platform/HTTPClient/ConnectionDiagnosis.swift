@@ -42,6 +42,12 @@ struct ConnectionDiagnosis {
             isConnected = true
             reason = "\(place) ended the connection without an answer"
             remedy = "write https:// if it speaks TLS, as Proxmox does"
+        case CURLE_GOT_NOTHING where unixSocket != nil, CURLE_PARTIAL_FILE where unixSocket != nil:
+            isConnected = true
+            reason = HTTPError.closedEarly
+        case CURLE_UNSUPPORTED_PROTOCOL where unixSocket != nil:
+            isConnected = true
+            reason = HTTPError.notHTTP
         case CURLE_SSL_CONNECT_ERROR where text.contains("wrong version number"):
             isConnected = true
             reason = "\(place) does not speak TLS"

@@ -59,6 +59,9 @@ final class CurlTransfer {
         guard let status = received.status else {
             return .failure(.broken(subject, reason: "no status line"))
         }
+        guard received.isComplete else {
+            return .failure(.broken(subject, reason: HTTPError.closedEarly))
+        }
         return .success(
             HTTPResponse(
                 status: status, reason: received.reason, headers: received.headers, body: body))
@@ -128,6 +131,7 @@ extension CurlTransfer {
     private func prepareConnection(_ settings: HTTPClient.Settings) throws(HTTPError) {
         let request = submission.request
         try set(CURLOPT_URL, request.url)
+        if request.keepsDotSegments { try set(CURLOPT_PATH_AS_IS, 1) }
         try set(CURLOPT_PROTOCOLS_STR, "http,https")
         try set(CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1)
         try set(CURLOPT_CONNECTTIMEOUT_MS, Int(settings.connectTimeout.milliseconds))

@@ -21,6 +21,12 @@ package enum HTTPError: Error, Hashable, Sendable {
     case busy(String, limit: Int)
     /// The task was cancelled, or the client was closed.
     case cancelled(String)
+
+    /// The reason of `broken` if a connection ends within the headers, or at a unix socket anywhere
+    /// before the end of the answer.
+    package static let closedEarly = "it was closed before the end of the answer"
+    /// The reason of `broken` if the program at a unix socket speaks another protocol.
+    package static let notHTTP = "the answer is not HTTP"
 }
 
 extension HTTPError: CustomStringConvertible {

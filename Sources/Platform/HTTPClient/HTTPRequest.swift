@@ -27,6 +27,8 @@ package struct HTTPRequest: Sendable {
     package var maximumResponseOctets: Int
     /// The path of a unix socket to connect to instead of the URL's host.
     package var unixSocket: String?
+    /// Whether "." and ".." in the path are sent as they are, instead of being resolved.
+    package var keepsDotSegments = false
 
     /// The default timeout of a request: 30 seconds.
     package static let defaultDeadline: Duration = .seconds(30)

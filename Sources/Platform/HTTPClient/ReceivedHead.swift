@@ -6,6 +6,9 @@ struct ReceivedHead {
     private(set) var reason = ""
     /// The headers of the last answer: a final one replaces interim ones (status 1xx).
     private(set) var headers: [HTTPRequest.Header] = []
+    /// Whether the empty line after the headers was received. libcurl takes the end of the
+    /// connection for it, and reports an empty body.
+    private(set) var isComplete = false
     /// The total length of the header lines so far.
     private var octets = 0
 
@@ -24,6 +27,9 @@ struct ReceivedHead {
             status = parts.count > 1 ? Int(parts[1].text) : nil
             reason = parts.count > 2 ? parts[2].trimmed.text : ""
             headers = []
+            isComplete = false
+        } else if text.isEmpty {
+            isComplete = true
         } else if let colon = text.firstIndex(of: 0x3A) {
             headers.append((text[..<colon].trimmed.text, text[(colon + 1)...].trimmed.text))
         }

@@ -92,6 +92,17 @@ import control_fixture
                 + "pipam), or name its socket with --socket\n")
     }
 
+    @Test func proxyVariablesAreIgnored() async throws {
+        try await RunningServer.with { server in
+            let path = server.settings.socketPath
+            let proxy = "socks5h://localhost\(path).missing"
+            let result = try await Program.run(
+                Programs.pipamctl, ["status"],
+                environment: ["PIPAM_SOCKET": path, "http_proxy": proxy, "ALL_PROXY": proxy])
+            #expect(result.status == 0, "\(result.errors)")
+        }
+    }
+
     @Test func theSocketCanBeNamedOnTheCommandLine() async throws {
         try await RunningServer.with { server in
             let result = try await pipamctl(

@@ -1,5 +1,8 @@
-/// Talks to a running agent over its control socket. It speaks HTTP/1.1 itself: loading a library
-/// for all of HTTP and TLS would take longer than most requests.
+import CSystemCalls
+import Glibc
+import HTTPClient
+
+/// Talks to a running agent over its control socket, with a new connection for each request.
 package struct ControlClient: Sendable {
     /// The path that agents use unless they are configured otherwise.
     package static let defaultSocketPath = "/run/pipam/control.sock"
@@ -30,7 +33,7 @@ package struct ControlClient: Sendable {
     /// leaves that unknown.
     package func isAgentRunning() throws(ControlError) -> Bool {
         do {
-            _ = try AgentConnection(path, deadline: readDeadline)
+            close(try connect())
             return true
         } catch {
             switch error {
@@ -43,7 +46,10 @@ package struct ControlClient: Sendable {
 
     /// The id of the agent's process; `nil` if that cannot be seen from here.
     package func agentProcess() throws(ControlError) -> Int32? {
-        try AgentConnection(path, deadline: readDeadline).listener
+        let connection = try connect()
+        defer { close(connection) }
+        var peer = pipam_unix_peer()
+        return pipam_unix_peer(connection, &peer) == 0 && peer.process > 0 ? peer.process : nil
     }
 
     /// Sends a request and decodes the answer.
@@ -57,25 +63,24 @@ package struct ControlClient: Sendable {
     package func octets<Answer>(
         of call: ControlCall<Answer>
     ) async throws(ControlError) -> [UInt8] {
-        let request = Self.request(call.target, body: call.body, type: call.bodyType)
-        let connection = try AgentConnection(
-            path, deadline: call.endpoint.isLong ? Self.actionDeadline : readDeadline)
-        let (status, body): (Int, [UInt8])
+        let request = request(
+            call, deadline: call.endpoint.isLong ? Self.actionDeadline : readDeadline)
+        let response: HTTPResponse
         do {
-            (status, body) = try await connection.answer(
-                to: request, maximumOctets: Self.maximumAnswerOctets)
+            response = try await Self.makeHTTPClient().send(request)
         } catch {
+            try throwIfNotSent(error)
             guard call.endpoint.kind == .action else { throw Self.failure(error) }
             throw .unknownOutcome(
-                "the agent did not answer (\(error)): the change may still take effect",
+                "the agent did not answer (\(Self.reason(error))): the change may still take effect",
                 remedy: "check the current state before you try again")
         }
         // Poor health is an answer too, with status 503.
-        let isHealth = Answer.self == HealthAnswer.self && status == 503
-        guard (200...299).contains(status) || isHealth && !ControlError.isMessage(body) else {
-            throw ControlError(status: status, octets: body)
+        let isHealth = Answer.self == HealthAnswer.self && response.status == 503
+        guard response.isSuccess || isHealth && !ControlError.isMessage(response.body) else {
+            throw ControlError(status: response.status, octets: response.body)
         }
-        return body
+        return response.body
     }
 
     /// Passes events to `consume` as they come, each as one line of JSON with its end.
@@ -86,51 +91,113 @@ package struct ControlClient: Sendable {
     package func events(
         from: UInt64, follow: Bool, consume: ([UInt8]) async -> Bool
     ) async throws(ControlError) {
-        let connection = try AgentConnection(
-            path, deadline: follow ? Self.followDeadline : readDeadline)
-        var answer = HTTPAnswer()
+        let request = request(
+            StatusAPI.events(EventQuery(from: from, follows: follow)),
+            deadline: follow ? Self.followDeadline : readDeadline)
         var lines = LineBuffer()
         var last: [UInt8] = []
-        var refusal: [UInt8] = []
+        var wantsMore = true
+        let response: HTTPResponse
         do {
-            let call = StatusAPI.events(EventQuery(from: from, follows: follow))
-            try await connection.send(Self.request(call.target, body: nil))
-            while !answer.isComplete {
-                let part = try await connection.receive(&answer)
-                guard answer.isSuccess else {
-                    refusal += part
-                    continue
-                }
-                for line in lines.append(part) {
+            response = try await Self.makeHTTPClient().receive(request) { part in
+                for line in lines.append(part) where wantsMore {
                     last = line
-                    guard !ControlError.isMessage(line) else { continue }
-                    guard await consume(line) else { return }
+                    if !ControlError.isMessage(line) { wantsMore = await consume(line) }
                 }
+                return wantsMore
             }
         } catch {
+            guard wantsMore else { return }
+            try throwIfNotSent(error)
             guard follow else { throw Self.failure(error) }
             throw .unavailable(
                 "the agent ended the stream",
                 remedy: "run the command again once the agent is running")
         }
-        guard answer.isSuccess else { throw ControlError(status: answer.status, octets: refusal) }
+        guard response.isSuccess else {
+            throw ControlError(status: response.status, octets: response.body)
+        }
         if ControlError.isMessage(last) { throw ControlError(lostEvents: last) }
     }
 
-    /// The request as HTTP (RFC 9112 section 3).
-    private static func request(
-        _ target: String, body: [UInt8]?, type: String = "application/json"
-    ) -> [UInt8] {
-        let method = body == nil ? "GET" : "POST"
-        let head = "\(method) \(target) HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
-        guard let body else { return Array((head + "\r\n").utf8) }
-        let login = LoginNumber.ofThisProcess.map { "\(LoginNumber.header): \($0)\r\n" } ?? ""
-        let fields = "\(login)Content-Type: \(type)\r\nContent-Length: \(body.count)\r\n\r\n"
-        return Array((head + fields).utf8) + body
+    private func request<Answer>(_ call: ControlCall<Answer>, deadline: Duration) -> HTTPRequest {
+        var request = HTTPRequest(
+            call.body == nil ? .get : .post, "http://localhost\(call.target)", body: call.body,
+            deadline: deadline, maximumResponseOctets: Self.maximumAnswerOctets, unixSocket: path)
+        // A name in the path may be "." or "..", which the agent has to see.
+        request.keepsDotSegments = true
+        guard call.body != nil else { return request }
+        request.headers = [("Content-Type", call.bodyType)]
+        if let login = LoginNumber.ofThisProcess {
+            request.headers.append((LoginNumber.header, "\(login)"))
+        }
+        return request
     }
 
-    private static func failure(_ error: BrokenExchange) -> ControlError {
-        .broken("\(error)", remedy: "see the agent's log: journalctl -u pipam")
+    /// A client that trusts no CA, since reading the system's takes longer than a request.
+    private static func makeHTTPClient() throws(HTTPError) -> HTTPClient {
+        var settings = HTTPClient.Settings()
+        settings.trust.includesSystemRoots = false
+        return try HTTPClient(settings)
+    }
+}
+
+// MARK: - Failures
+
+extension ControlClient {
+    private var overloaded: ControlError {
+        .unavailable("the agent at \(path) is overloaded", remedy: "try again")
+    }
+
+    /// Connects to the socket, and returns a descriptor that the caller closes. Throws `noAgent`,
+    /// `notPermitted`, or `unavailable` if too many connections wait for the agent already.
+    private func connect() throws(ControlError) -> Int32 {
+        let connection = pipam_unix_try_connect(path)
+        guard connection < 0 else { return connection }
+        switch -connection {
+        case ENOENT, ENOTDIR, ECONNREFUSED:
+            throw .noAgent(
+                "no agent listens at \(path)",
+                remedy: "start it (systemctl start pipam), or name its socket with --socket")
+        case EACCES, EPERM:
+            throw .notPermitted(
+                "no permission to use \(path)",
+                remedy: "run this as root, or add the user to the socket's group")
+        case EAGAIN:
+            throw overloaded
+        default:
+            throw .broken(
+                "\(path): \(String(cString: strerror(-connection)))",
+                remedy: "give the path of the agent's socket")
+        }
+    }
+
+    /// Throws the cause if the request has not reached the agent, and so has changed nothing.
+    private func throwIfNotSent(_ error: HTTPError) throws(ControlError) {
+        switch error {
+        case .invalidRequest: throw Self.failure(error)
+        case .unreachable:
+            // `HTTPError` has no error number, so a second attempt finds the cause.
+            close(try connect())
+            throw overloaded
+        default: return
+        }
+    }
+
+    private static func failure(_ error: HTTPError) -> ControlError {
+        .broken(reason(error), remedy: "see the agent's log: journalctl -u pipam")
+    }
+
+    private static func reason(_ error: HTTPError) -> String {
+        switch error {
+        case .timedOut(_, let deadline): "no answer within \(deadline)"
+        case .tooLarge(_, let limit): "the agent's response is longer than \(limit) bytes"
+        case .broken(_, HTTPError.closedEarly, _):
+            "the agent closed the connection before it responded"
+        case .broken(_, HTTPError.notHTTP, _): "the program at this socket is not a pipam agent"
+        case .broken(_, let reason, _): "the connection to the agent broke: \(reason)"
+        default: error.cause
+        }
     }
 }
 

@@ -1,5 +1,4 @@
-/// The values that a field may have. Rules are data which the server checks, since pipamctl links
-/// neither jansson nor libidn2.
+/// The values that a field may have. Rules are data, which the server checks.
 package enum FieldRule: Hashable, Sendable {
     case flag
     case number(ClosedRange<UInt64>)

@@ -26,7 +26,7 @@ enum DNSExchange {
     static let timeout = Duration.seconds(5)
 
     /// Sends all queries and returns their results in the same order. It blocks a thread of its
-    /// own, as `AgentConnection` does.
+    /// own.
     ///
     /// - Parameter timeout: counts for each query from when it is first sent. A server that has
     ///   answered none by then gets no further ones.
