@@ -1,5 +1,5 @@
-/// Writes JSON (RFC 8259) piece by piece; the caller is responsible for the order. Values are
-/// written straight to octets, so five thousand record sets take a few milliseconds.
+/// Writes JSON (RFC 8259) piece by piece; the caller is responsible for the order. Unlike
+/// `JSONEncoder` it keeps the order of members, and unlike jansson it writes 0.1 as 0.1.
 package struct JSONWriter {
     /// The text written so far.
     package private(set) var octets: [UInt8] = []
