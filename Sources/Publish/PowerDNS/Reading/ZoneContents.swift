@@ -136,10 +136,6 @@ extension RawSet {
                 remedy: "divide it, or name only other zones in dns.powerdns.zones")
         }
         for (index, range) in ranges.enumerated() {
-            if let set = PlainReader.set(answer, at: range) {
-                consume(set)
-                continue
-            }
             let place = ".rrsets[\(index)]"
             do {
                 consume(try RawSet(JSONValue(parsing: Array(answer[range]))))
