@@ -3,7 +3,7 @@ import HostNetwork
 import Inventory
 
 /// Chooses the addresses of all of a guest's NICs, as a pure function of the facts and the cluster
-/// state. Only this step carries earlier addresses forward. The rules are in `NICChoice`.
+/// state. Only this step carries earlier addresses forward. The rules are in `NICAddressSelection`.
 struct GuestAddressSelection {
     private(set) var report: GuestReport
     /// The address families that the guest is expected to report but does not, whether or not their
