@@ -82,8 +82,7 @@ let core: [Target] = [
 
 /// What settings are read from and declared with, below the edges that have settings.
 let configure: [Target] = [
-    module("Configure/TOMLScanning", "Inventory"),
-    module("Configure/Documents", "GuardedFiles", "Inventory", "CYAML", "TOMLKit", "TOMLScanning"),
+    module("Configure/Documents", "GuardedFiles", "Inventory", "CYAML", "TOMLKit"),
     module("Configure/SettingsSchema", "Documents", "Inventory"),
     module("Configure/NameserverOptions"),
 ]
@@ -213,7 +212,7 @@ let agent: [Target] = [
         "Agent/ConfigurationFiles", "Problems", "Documents", "GuardedFiles", "Inventory", "Records",
         "Zones", "InternationalNames", "OpenSSL", "Threads", "Sockets", "CSystemCalls",
         "NameserverOptions", "SettingsSchema", "HTTPClient", "ProviderCatalog",
-        "ProviderDescriptors", "ChildProcesses", "TOMLScanning", "TSIG"),
+        "ProviderDescriptors", "ChildProcesses", "TSIG"),
     module(
         "Agent/NodeEnrolment", "Problems", "ConfigurationFiles", "GuardedFiles", "ClusterState",
         "Inventory", "Control", "OpenSSL", "Threads", "CSystemCalls"),
@@ -270,11 +269,11 @@ let agent: [Target] = [
         "PeerConnections", "Nameserver", "Signing", "Control", "ControlServing",
         "InternationalNames", "OpenSSL", "TerminalText", "Threads", "Imports", "SmartProxy",
         "ResolverSetup", "AddressTags", "ProxmoxGuests", "Bridging", "ProviderCatalog",
-        "ProviderDescriptors", "Monitor", "Mail", "TOMLScanning", log),
+        "ProviderDescriptors", "Monitor", "Mail", log),
     module(
         "Agent/Installer", "Problems", "Control", "ControlText", "ResolverSetup", "ProxmoxGuests",
         "GuardedFiles", "Inventory", "Sockets", "TerminalText", "ProviderCatalog",
-        "ProviderDescriptors", "SettingsSchema", "ChildProcesses", "TOMLScanning"),
+        "ProviderDescriptors", "SettingsSchema", "ChildProcesses", "Documents"),
     module(
         "Agent/PipamAgent", "Problems", "ConfigurationFiles", "NodeEnrolment", "StateStorage",
         "AddressAllocation", "AgentStatus", "ClusterMembership", "ZonePublishing",

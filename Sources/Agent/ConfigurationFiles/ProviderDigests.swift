@@ -3,7 +3,6 @@ import OpenSSL
 import ProviderCatalog
 import ProviderDescriptors
 import SettingsSchema
-import TOMLScanning
 
 /// Digests of a configuration's provider settings, for hosts to compare: any of them may become the
 /// leader, which writes to providers by its own configuration.

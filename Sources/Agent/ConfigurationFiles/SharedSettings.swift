@@ -1,7 +1,6 @@
 import Documents
 import Inventory
 import SettingsSchema
-import TOMLScanning
 
 /// The file with the settings for names, zones and providers. On Proxmox it is in a folder that is
 /// the same on all hosts, so that a change applies everywhere. Its settings go before those in the

@@ -1,5 +1,4 @@
 import TOMLKit
-import TOMLScanning
 
 /// Reads TOML. TOMLKit gives the values but no positions. `TOMLScanner` finds the lines first, and
 /// refuses what TOMLKit's C++ parser cannot handle.

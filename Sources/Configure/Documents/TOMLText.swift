@@ -1,5 +1,3 @@
-import TOMLScanning
-
 /// Writes documents as TOML. TOMLKit would sort the keys, but the order of mappings has a meaning.
 package enum TOMLText {
     /// The text of a table, in the order of its entries. Empty values are left out.

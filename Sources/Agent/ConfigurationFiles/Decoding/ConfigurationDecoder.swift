@@ -1,7 +1,6 @@
 import Documents
 import Inventory
 import SettingsSchema
-import TOMLScanning
 
 /// Turns a document into a `Configuration`, and continues after errors to report all at once.
 /// Values of the wrong kind were reported by `SchemaCheck` and count as absent.

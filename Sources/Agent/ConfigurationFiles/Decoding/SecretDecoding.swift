@@ -2,7 +2,6 @@ import Documents
 import GuardedFiles
 import Inventory
 import SettingsSchema
-import TOMLScanning
 
 extension SecretKey {
     static let proxmoxToken = SecretKey(

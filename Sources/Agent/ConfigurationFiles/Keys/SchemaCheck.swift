@@ -1,7 +1,6 @@
 package import Documents
 import Inventory
 import SettingsSchema
-import TOMLScanning
 
 /// Compares a document with the list of keys, and finds unknown keys, keys given twice, and values
 /// of the wrong kind. `ConfigurationDecoder` checks what texts mean.

@@ -1,7 +1,7 @@
 import ChildProcesses
 import Control
+import Documents
 import FoundationEssentials
-import TOMLScanning
 
 /// The users, roles and permissions in Proxmox VE, as `pveum` lists them, and what is missing so
 /// that pipam can read guests and nothing more.

@@ -1,8 +1,8 @@
 import Control
+import Documents
 import GuardedFiles
 import Inventory
 package import ProviderDescriptors
-import TOMLScanning
 import TerminalText
 
 /// What `pipamctl provider add` was asked for. It asks for the rest, and turns all into settings.

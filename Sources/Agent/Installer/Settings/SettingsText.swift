@@ -1,6 +1,6 @@
 import Control
+import Documents
 import Inventory
-import TOMLScanning
 
 /// A configuration in TOML. Single values can be changed; everything else stays as it was written,
 /// comments and order included.

@@ -1,6 +1,6 @@
 package import Control
+import Documents
 import FoundationEssentials
-import TOMLScanning
 import TerminalText
 
 /// How guests are read if this is no Proxmox VE host: over the network, with a token that somebody

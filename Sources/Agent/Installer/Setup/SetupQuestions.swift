@@ -1,7 +1,7 @@
 package import Control
+import Documents
 import Glibc
 import Inventory
-import TOMLScanning
 import TerminalText
 
 /// The values for setup, from the command line, a person, or the present settings.

@@ -5,7 +5,6 @@ import Control
 import Documents
 import ProviderDescriptors
 import StateStorage
-import TOMLScanning
 
 /// What a restore says about settings: those of the backup if this host has others, and the secrets
 /// that they need. The agent cannot write the files, so `pipamctl` does.

@@ -14,13 +14,13 @@ package struct TOMLScanner {
     }
 
     /// One step on the way from the root to a value.
-    package enum Step: Hashable {
+    enum Step: Hashable {
         case key(String)
         case index(Int)
     }
 
     /// How deep lists and inline tables may be nested.
-    package static let maximumDepth = 16
+    static let maximumDepth = 16
     /// How many parts a dotted key may have, and how many keys may lead to a value.
     static let maximumKeyParts = 16
 
@@ -38,12 +38,12 @@ package struct TOMLScanner {
     private var listCounts: [[Step]: Int] = [:]
 
     /// Accepts any octets, valid or not.
-    package init(_ bytes: [UInt8]) {
+    init(_ bytes: [UInt8]) {
         self.bytes = bytes
     }
 
     /// Scans the document and returns the line of each key and list element, counted from 1.
-    package mutating func scan() throws(Failure) -> [[Step]: Int] {
+    mutating func scan() throws(Failure) -> [[Step]: Int] {
         var table: [Step] = []
         skipByteOrderMark()
         while true {
