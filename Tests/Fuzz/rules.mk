@@ -50,8 +50,8 @@ fuzz-wire: fuzz-hmac
 	        -c -o .build/fuzz/modules/$$module.o Sources/Platform/$$module/*.swift || exit 1; \
 	done
 
-FUZZ_NAMESERVER = $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) DNSWire TSIG Threads ZoneFiles Nameserver Memory hmac) \
-    -lldns -lcrypto
+FUZZ_NAMESERVER = $(patsubst %,.build/fuzz/modules/%.o,$(FUZZ_CORE) DNSWire TSIG Threads ZoneFiles \
+    NameserverOptions Nameserver Memory hmac) -lldns -lcrypto
 
 .PHONY: fuzz-nameserver
 fuzz-nameserver: fuzz-wire fuzz-core
@@ -60,6 +60,9 @@ fuzz-nameserver: fuzz-wire fuzz-core
 	    > .build/fuzz/modules/CSystemCalls/module.modulemap
 	clang -c -O1 -D_GNU_SOURCE -I Sources/System/CSystemCalls/include \
 	    -o .build/fuzz/modules/Memory.o Sources/System/CSystemCalls/Memory.c
+	$(FUZZ) -module-name NameserverOptions -wmo -emit-module \
+	    -emit-module-path .build/fuzz/modules/NameserverOptions.swiftmodule \
+	    -c -o .build/fuzz/modules/NameserverOptions.o Sources/Configure/NameserverOptions/*.swift
 	$(FUZZ) -module-name Threads -wmo -emit-module \
 	    -emit-module-path .build/fuzz/modules/Threads.swiftmodule -c -o .build/fuzz/modules/Threads.o \
 	    $(filter-out %/OwnThread.swift,$(wildcard Sources/Platform/Threads/*.swift))

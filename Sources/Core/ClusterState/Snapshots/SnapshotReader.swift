@@ -139,8 +139,7 @@ extension SnapshotReader {
         case .staticZone(let message):
             let apex = try FieldReading.name(message.apex, "static_zone.apex")
             staticZones[apex] = try StaticZone(message)
-        case .statics(let message):
-            for entry in message.entries { try load(entry) }
+        case .statics(let message): for entry in message.entries { try load(entry) }
         case .stage(let message): try load(message)
         case .signedZone(let message):
             let apex = try FieldReading.name(message.apex, "signed_zone.apex")
