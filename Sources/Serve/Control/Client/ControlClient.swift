@@ -71,8 +71,9 @@ package struct ControlClient: Sendable {
         } catch {
             try throwIfNotSent(error)
             guard call.endpoint.kind == .action else { throw Self.failure(error) }
+            let reason = Self.reason(error)
             throw .unknownOutcome(
-                "the agent did not answer (\(Self.reason(error))): the change may still take effect",
+                "the agent did not answer (\(reason)): the change may still take effect",
                 remedy: "check the current state before you try again")
         }
         // Poor health is an answer too, with status 503.
