@@ -47,6 +47,8 @@ import Threads
         let listener = try Listener()
         for length in 0..<text.utf8.count {
             let part = String(decoding: text.utf8.prefix(length), as: UTF8.self)
+            // After the last chunk the body is whole, and libcurl does without the final line feed.
+            if part.hasSuffix("0\r\n\r") { continue }
             #expect(try await !listener.exchange(answering: part).error.isEmpty, "\(length)")
         }
         #expect(try await listener.exchange(answering: text).error.isEmpty)
