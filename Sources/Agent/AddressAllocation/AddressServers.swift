@@ -1,4 +1,3 @@
-import ClusterState
 package import Inventory
 package import Planning
 import Synchronization

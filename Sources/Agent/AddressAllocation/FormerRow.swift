@@ -1,5 +1,4 @@
 import ClusterState
-import Inventory
 import Planning
 
 /// Recognises the row that an entry has left at its address. A row that somebody edited outlasts

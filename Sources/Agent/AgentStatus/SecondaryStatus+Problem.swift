@@ -2,7 +2,6 @@ package import ConfigurationFiles
 import Inventory
 package import Nameserver
 package import Problems
-import Records
 import TerminalText
 
 extension SecondaryStatus {

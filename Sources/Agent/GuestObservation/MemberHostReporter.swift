@@ -1,5 +1,4 @@
 import ClusterState
-import ConfigurationFiles
 import Inventory
 package import Logging
 package import StateStorage

@@ -1,7 +1,6 @@
 import AgentStatus
 import ClusterMembership
 package import Control
-import ControlServing
 import Inventory
 import Nameserver
 import Problems

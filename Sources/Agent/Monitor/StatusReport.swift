@@ -3,7 +3,6 @@ import ClusterMembership
 import ClusterState
 import ConfigurationFiles
 package import Control
-import ControlServing
 import Inventory
 import Planning
 import Problems

@@ -7,7 +7,6 @@ import ConfigurationFiles
 import GuestObservation
 import Inventory
 import Logging
-import Operations
 import Problems
 import ServiceLifecycle
 import StateStorage

@@ -5,7 +5,6 @@ import ClusterState
 import ConfigurationFiles
 import Logging
 import Monitor
-import Operations
 import Problems
 import ServiceLifecycle
 import StateStorage

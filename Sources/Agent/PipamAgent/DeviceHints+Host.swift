@@ -1,7 +1,6 @@
 import HardwareDatabase
 import Inventory
 import Monitor
-import Operations
 
 extension DeviceHints {
     /// Creates hints that look up MAC address vendors in this host's hardware database, if it has

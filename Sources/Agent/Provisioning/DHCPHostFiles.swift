@@ -1,6 +1,5 @@
 import ClusterState
 import GuardedFiles
-import Inventory
 import ServiceLifecycle
 package import StateStorage
 package import Threads

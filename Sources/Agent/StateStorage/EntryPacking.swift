@@ -1,4 +1,3 @@
-import ClusterState
 import Inventory
 package import Records
 

@@ -1,5 +1,4 @@
 import ClusterState
-import Records
 import Threads
 
 /// The index and digest of a node's state, to compare nodes.

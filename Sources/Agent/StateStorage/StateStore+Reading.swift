@@ -1,4 +1,3 @@
-import Consensus
 package import ClusterState
 import Threads
 

@@ -1,6 +1,5 @@
 package import ClusterState
 import Inventory
-import Problems
 import Threads
 
 extension StateStore {

@@ -1,7 +1,6 @@
 package import ClusterState
 package import Consensus
 package import Inventory
-import Planning
 import Records
 import Threads
 package import Zones

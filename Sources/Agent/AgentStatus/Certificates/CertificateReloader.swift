@@ -1,5 +1,4 @@
 import Nameserver
-import OpenSSL
 import Problems
 
 /// Decides which certificate DNS over TLS uses, each time its files are read. If they cannot be

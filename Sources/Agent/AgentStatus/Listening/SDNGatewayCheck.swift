@@ -1,5 +1,3 @@
-import ClusterState
-import ConfigurationFiles
 import GuardedFiles
 import Inventory
 package import Problems

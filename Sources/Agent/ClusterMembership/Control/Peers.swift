@@ -3,7 +3,6 @@ import ConfigurationFiles
 import Consensus
 package import Control
 import ControlServing
-import Inventory
 import Problems
 package import StateStorage
 

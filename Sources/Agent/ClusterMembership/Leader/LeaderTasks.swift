@@ -2,7 +2,6 @@ import ClusterState
 import Consensus
 import Inventory
 import Logging
-import Problems
 import StateStorage
 import Threads
 

@@ -1,7 +1,6 @@
 import ClusterState
 import ConfigurationFiles
 import Consensus
-import Control
 import Logging
 import NodeEnrolment
 import PeerConnections

@@ -1,4 +1,3 @@
-import ClusterState
 import ConfigurationFiles
 import Inventory
 import NodeEnrolment

@@ -1,5 +1,4 @@
 import ClusterState
-import Consensus
 import ControlServing
 import FoundationEssentials
 import Inventory

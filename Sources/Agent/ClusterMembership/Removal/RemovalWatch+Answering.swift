@@ -1,7 +1,6 @@
 import ClusterState
 import ConfigurationFiles
 import Consensus
-import Inventory
 import NodeEnrolment
 import PeerConnections
 import StateStorage

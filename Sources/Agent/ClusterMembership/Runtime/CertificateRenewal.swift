@@ -4,7 +4,6 @@ import Consensus
 import GuardedFiles
 import Logging
 import NodeEnrolment
-import Problems
 import StateStorage
 import Synchronization
 

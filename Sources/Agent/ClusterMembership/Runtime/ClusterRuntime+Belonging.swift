@@ -1,8 +1,5 @@
 import ClusterState
 import ConfigurationFiles
-import Consensus
-import Control
-import Inventory
 import Logging
 import NodeEnrolment
 import OpenSSL

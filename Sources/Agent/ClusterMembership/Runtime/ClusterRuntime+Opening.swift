@@ -2,13 +2,10 @@ import AgentStatus
 import ClusterState
 import ConfigurationFiles
 import Consensus
-import Control
 import GuardedFiles
-import Inventory
 import Logging
 import NodeEnrolment
 import PeerConnections
-import Problems
 import StateStorage
 import Synchronization
 import Threads

@@ -4,9 +4,7 @@ package import Consensus
 import Inventory
 import Logging
 import NodeEnrolment
-import OpenSSL
 package import PeerConnections
-import Problems
 import StateStorage
 import Synchronization
 import Threads

@@ -1,7 +1,6 @@
 import ClusterState
 import ConfigurationFiles
 import Consensus
-import GuardedFiles
 import Inventory
 import Logging
 import Nameserver

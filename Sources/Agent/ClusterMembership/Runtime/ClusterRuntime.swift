@@ -1,7 +1,6 @@
 package import ClusterState
 package import ConfigurationFiles
 package import Consensus
-import Control
 package import ControlServing
 package import Inventory
 package import Logging

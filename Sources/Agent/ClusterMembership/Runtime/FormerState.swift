@@ -1,11 +1,8 @@
 package import ClusterState
 import ConfigurationFiles
 import Consensus
-import GuardedFiles
-import Inventory
 package import Logging
 import NodeEnrolment
-import OpenSSL
 package import StateStorage
 
 /// The state of this host's previous cluster, which `pipam enroll` put aside: see `FormerCluster`.

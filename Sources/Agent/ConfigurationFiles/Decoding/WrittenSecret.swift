@@ -1,4 +1,3 @@
-import Documents
 import Inventory
 import SettingsSchema
 

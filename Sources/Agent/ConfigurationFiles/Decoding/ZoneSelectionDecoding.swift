@@ -1,9 +1,7 @@
-import Documents
 import Inventory
 import ProviderDescriptors
 import Records
 import SettingsSchema
-import Zones
 
 extension ConfigurationDecoder {
     /// Decodes which zones, guests and addresses a provider gets. Zones and mappings must have been

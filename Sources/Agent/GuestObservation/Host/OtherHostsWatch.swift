@@ -1,5 +1,4 @@
 package import ClusterMembership
-import ClusterState
 import HostNetwork
 import Inventory
 package import Logging

@@ -1,6 +1,5 @@
 import HostNetwork
 import Inventory
-import Proxmox
 import ProxmoxGuests
 
 /// Builds the report about a guest of this host from the source that knows each part best:

@@ -1,7 +1,6 @@
 package import ClusterState
 package import Control
 import Inventory
-import ZoneFiles
 import TerminalText
 import Zones
 

@@ -1,5 +1,4 @@
 import Control
-import Inventory
 
 extension HostList {
     /// Reads the rows of tables. Each cell is used, listed, or in a column that is shown as unused.

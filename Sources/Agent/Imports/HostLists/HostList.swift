@@ -1,5 +1,4 @@
 package import Control
-import Documents
 package import Inventory
 import ZoneFiles
 import Workbooks

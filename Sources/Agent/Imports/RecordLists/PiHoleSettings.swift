@@ -1,7 +1,6 @@
 import Documents
 import Inventory
 import ZoneFiles
-import Records
 
 /// The local DNS records in Pi-hole's pihole.toml.
 struct PiHoleSettings {

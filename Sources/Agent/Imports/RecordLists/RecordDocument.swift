@@ -1,5 +1,4 @@
 import Documents
-import Inventory
 import ZoneFiles
 import Records
 

@@ -1,4 +1,3 @@
-import Documents
 import Inventory
 
 /// Heuristics that classify and clean up the text of cells in imported lists.

@@ -1,5 +1,4 @@
 import Control
-import Documents
 import Inventory
 
 /// The roles that the user gives to columns: "Service=name,3=unused,2.1=note".

@@ -1,5 +1,4 @@
 import Control
-import Documents
 import Inventory
 
 /// The rows of CSV, with any usual separator, or of cells pasted from a spreadsheet.

@@ -1,6 +1,3 @@
-import Documents
-import Inventory
-
 /// Markdown without a table, whose hosts stand among prose and shell commands.
 struct MarkdownNotes {
     /// The blocks that are CSV or aligned text.

@@ -1,4 +1,3 @@
-import Documents
 import Inventory
 
 /// The tables of a Markdown document, as GitHub shows them, and the lines around them.

@@ -1,5 +1,4 @@
 import Control
-import Documents
 import Inventory
 import Workbooks
 

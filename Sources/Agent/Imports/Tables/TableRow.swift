@@ -1,4 +1,3 @@
-import Documents
 import Inventory
 
 /// A row of a table. Its cells may be quoted, and quotes in them are doubled (RFC 4180).

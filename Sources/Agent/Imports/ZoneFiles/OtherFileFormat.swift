@@ -2,7 +2,6 @@ import Control
 import Documents
 import Inventory
 import Records
-import Zones
 
 /// Formats that people mistake for a zone file, since their hoster or a program wrote records in
 /// them. Checked only after a file could not be read as a zone file.

@@ -1,6 +1,5 @@
 package import ClusterMembership
 package import ClusterState
-import ConfigurationFiles
 package import Inventory
 
 /// The addresses that are in conflict at one moment, for problems, lists and the page's map alike.

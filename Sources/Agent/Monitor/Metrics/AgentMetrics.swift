@@ -1,5 +1,4 @@
 import AgentStatus
-import ClusterMembership
 import Control
 package import ControlServing
 import DNSWire
@@ -7,7 +6,6 @@ import Nameserver
 import Records
 package import SmartProxy
 import StateStorage
-import ZonePublishing
 
 /// Collects the agent's metrics for Prometheus.
 package struct AgentMetrics: Sendable {

@@ -1,4 +1,3 @@
-import ClusterState
 import AgentStatus
 import ClusterMembership
 import ConfigurationFiles

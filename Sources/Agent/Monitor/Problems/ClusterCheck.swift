@@ -2,7 +2,6 @@ import AgentStatus
 import ClusterMembership
 import ClusterState
 import ConfigurationFiles
-import Inventory
 import NodeEnrolment
 import Problems
 import StateStorage

@@ -1,7 +1,6 @@
 import ClusterState
 import Inventory
 import Problems
-import Records
 import Zones
 
 extension ReplicatedState {

@@ -1,5 +1,4 @@
 import ClusterState
-import ControlServing
 package import Inventory
 package import Problems
 import StateStorage

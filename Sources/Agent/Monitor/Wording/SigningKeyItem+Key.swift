@@ -1,6 +1,5 @@
 import Control
 package import Inventory
-import Records
 import Signing
 package import Zones
 

@@ -1,4 +1,3 @@
-import ClusterState
 import GuardedFiles
 import OpenSSL
 

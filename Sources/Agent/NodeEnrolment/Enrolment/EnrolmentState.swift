@@ -1,6 +1,5 @@
 import ClusterState
 import GuardedFiles
-import OpenSSL
 
 /// What was read from the cluster's directory and from the data directory.
 struct EnrolmentState {

@@ -1,5 +1,4 @@
 package import ClusterState
-import ConfigurationFiles
 package import Inventory
 package import OpenSSL
 

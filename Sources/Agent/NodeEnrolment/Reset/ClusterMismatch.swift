@@ -1,4 +1,3 @@
-import ClusterState
 import ConfigurationFiles
 import GuardedFiles
 import Inventory

@@ -1,7 +1,6 @@
 package import ClusterState
 package import GuardedFiles
 package import ConfigurationFiles
-import Control
 package import Inventory
 
 /// The cluster that a host had before it joined a Proxmox cluster. `pvecm add` replaces all of

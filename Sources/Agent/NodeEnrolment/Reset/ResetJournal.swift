@@ -1,9 +1,7 @@
-import ClusterState
 import ConfigurationFiles
 import Control
 import Glibc
 import GuardedFiles
-import Inventory
 
 /// `reset.json` in the data directory: the state is to be put aside, and the node renewed.
 ///

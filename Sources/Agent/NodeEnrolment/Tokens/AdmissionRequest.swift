@@ -1,4 +1,3 @@
-import ClusterState
 package import ConfigurationFiles
 import Control
 package import GuardedFiles

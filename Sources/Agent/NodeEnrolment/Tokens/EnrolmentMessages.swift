@@ -1,7 +1,6 @@
 package import ClusterState
 import FoundationEssentials
 package import Inventory
-import OpenSSL
 
 /// A node's request to another one about its membership.
 package enum EnrolmentPeerRequest: Equatable, Sendable {

@@ -1,4 +1,3 @@
-import ConfigurationFiles
 package import GuardedFiles
 package import Inventory
 package import OpenSSL

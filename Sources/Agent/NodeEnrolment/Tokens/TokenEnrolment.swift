@@ -1,4 +1,3 @@
-import ClusterState
 package import ConfigurationFiles
 package import GuardedFiles
 package import Inventory

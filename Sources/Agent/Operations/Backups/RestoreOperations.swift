@@ -4,7 +4,6 @@ import Control
 import ControlServing
 import Inventory
 import Monitor
-import Problems
 import StateStorage
 import TerminalText
 import ZonePublishing

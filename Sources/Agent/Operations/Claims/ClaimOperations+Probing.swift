@@ -4,7 +4,6 @@ import ClusterState
 import Control
 import ControlServing
 import Inventory
-import Problems
 import StateStorage
 import TerminalText
 

@@ -3,7 +3,6 @@ import ClusterState
 import Consensus
 import Control
 import ControlServing
-import Inventory
 import NodeEnrolment
 import StateStorage
 

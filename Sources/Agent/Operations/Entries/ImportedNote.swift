@@ -1,6 +1,5 @@
 import ClusterState
 import Imports
-import Inventory
 
 /// The note of an entry, to which an import adds each text once.
 struct ImportedNote {

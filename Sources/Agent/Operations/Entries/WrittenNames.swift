@@ -2,7 +2,6 @@ import ClusterState
 import Imports
 import Inventory
 import Monitor
-import Records
 import Zones
 
 /// The names that a list and the zones have in writing. A name that pipam guesses, as from a

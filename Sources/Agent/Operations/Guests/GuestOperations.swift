@@ -10,7 +10,6 @@ import Monitor
 import Problems
 import ProxmoxGuests
 import StateStorage
-import Zones
 
 /// Lists and shows guests, also for Ansible and Prometheus.
 struct GuestOperations: Sendable {

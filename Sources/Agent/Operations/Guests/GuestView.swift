@@ -1,10 +1,8 @@
-import AgentStatus
 import ClusterState
 import Control
 import Inventory
 import Monitor
 import Planning
-import Problems
 import Records
 import StateStorage
 import Zones

@@ -6,7 +6,6 @@ import ControlServing
 import Inventory
 import Records
 import StateStorage
-import Threads
 import ZonePublishing
 import Zones
 

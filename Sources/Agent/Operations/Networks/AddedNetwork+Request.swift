@@ -1,10 +1,7 @@
 import ClusterState
 import Control
-import ControlServing
 import Imports
-import InternationalNames
 import Inventory
-import Records
 import StateStorage
 
 extension AddedNetwork {

@@ -1,7 +1,6 @@
 import ClusterState
 import Control
 import Inventory
-import Problems
 
 extension KnownNetwork {
     /// Tells the user where values of this origin are set, such as a section of the settings file.

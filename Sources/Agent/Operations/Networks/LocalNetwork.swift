@@ -1,8 +1,6 @@
 package import AddressAllocation
 import AgentStatus
-import ClusterMembership
 package import ClusterState
-import ConfigurationFiles
 package import Inventory
 package import Monitor
 

@@ -3,7 +3,6 @@ import Control
 import Inventory
 import Monitor
 import StateStorage
-import Zones
 
 /// Turns a `network add`, `set` or `remove` request into a change of the network's stored values.
 struct NetworkEdit {

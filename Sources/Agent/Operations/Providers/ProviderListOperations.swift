@@ -8,7 +8,6 @@ import ControlServing
 import Inventory
 import Monitor
 import NodeEnrolment
-import Planning
 import Problems
 import ProviderDescriptors
 import StateStorage

@@ -2,7 +2,6 @@ import AgentStatus
 import Control
 import Planning
 import Problems
-import Records
 import TerminalText
 
 /// Reports the steps that a provider silently skipped because their entries changed after reading.

@@ -4,7 +4,6 @@ import Inventory
 import Problems
 import Records
 import StateStorage
-import TerminalText
 import Zones
 
 extension PlannedEdit<RecordChangeAnswer> {

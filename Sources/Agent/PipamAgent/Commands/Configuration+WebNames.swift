@@ -1,9 +1,7 @@
-import AgentStatus
 import ConfigurationFiles
 import Control
 import GuardedFiles
 import Inventory
-import NodeEnrolment
 import OpenSSL
 import WebServing
 

@@ -2,7 +2,6 @@ import AgentStatus
 import ClusterMembership
 import ClusterState
 import ConfigurationFiles
-import Control
 import Operations
 import GuestObservation
 import Inventory

@@ -1,11 +1,9 @@
 import AgentStatus
 import ClusterMembership
-import ClusterState
 import ConfigurationFiles
 import Inventory
 import Monitor
 import NodeEnrolment
-import Operations
 import Problems
 import ServiceLifecycle
 import Threads

@@ -1,6 +1,5 @@
 import AgentStatus
 import ConfigurationFiles
-import Control
 import ControlServing
 import Inventory
 import Logging

@@ -8,7 +8,6 @@ import Inventory
 import Logging
 import Monitor
 import NodeEnrolment
-import Operations
 import Problems
 import Records
 import StateStorage

@@ -2,7 +2,6 @@ import AddressAllocation
 import AgentStatus
 import ClusterMembership
 import ConfigurationFiles
-import Operations
 import HTTPServer
 import Inventory
 import Logging
@@ -11,7 +10,6 @@ import Provisioning
 import ServiceLifecycle
 import SmartProxy
 import StateStorage
-import Threads
 
 /// The services for Foreman on this host.
 extension Agent {

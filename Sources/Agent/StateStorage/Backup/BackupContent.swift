@@ -1,5 +1,4 @@
 package import ClusterState
-import Inventory
 import Migration
 import Records
 

@@ -1,6 +1,5 @@
 import ClusterState
 import Control
-import Inventory
 import Records
 import Zones
 

@@ -1,5 +1,4 @@
 import CSystemCalls
-import Control
 import Glibc
 import GuardedFiles
 import TerminalText

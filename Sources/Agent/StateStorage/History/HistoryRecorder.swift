@@ -1,6 +1,5 @@
 import ClusterState
 import Control
-import Inventory
 
 /// Passes applied commands to the history log, in order and only once, even if a restart applies
 /// them again.

@@ -1,7 +1,5 @@
-import AgentStatus
 import ClusterState
 import ForeignZones
-import Inventory
 import Planning
 import Records
 import StateStorage

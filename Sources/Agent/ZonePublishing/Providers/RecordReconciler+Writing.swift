@@ -1,11 +1,9 @@
 import AgentStatus
 import ClusterState
 import ForeignZones
-import Inventory
 import Planning
 import Records
 import StateStorage
-import Zones
 
 extension RecordReconciler {
     /// Carries out a plan in portions.

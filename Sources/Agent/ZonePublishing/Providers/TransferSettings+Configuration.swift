@@ -1,5 +1,4 @@
 package import ConfigurationFiles
-import DNSWire
 import Inventory
 package import Nameserver
 

@@ -1,4 +1,3 @@
-import ClusterState
 import Inventory
 import Records
 import Signing

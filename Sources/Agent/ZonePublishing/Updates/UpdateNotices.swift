@@ -2,7 +2,6 @@ package import AgentStatus
 package import ClusterMembership
 import ConfigurationFiles
 import ClusterState
-import Inventory
 package import Logging
 package import Nameserver
 import Problems

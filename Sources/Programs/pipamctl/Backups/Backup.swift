@@ -1,6 +1,5 @@
 import ArgumentParser
 import Control
-import ControlText
 import Glibc
 import TerminalText
 

@@ -1,7 +1,6 @@
 import Inventory
 import NodeEnrolment
 package import Problems
-import StateStorage
 import TerminalText
 
 private let clusterManual = "/usr/share/doc/pipam/operating/cluster.md"

@@ -1,6 +1,5 @@
 import Inventory
 package import Problems
-import Records
 import ResolverSetup
 import TerminalText
 
