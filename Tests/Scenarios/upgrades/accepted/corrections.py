@@ -1,10 +1,11 @@
 """What random_commands.py may find, since the earlier release had a wrong result there."""
 
+import json
 import re
 from collections.abc import Callable
 from typing import NamedTuple
 
-from comparing.results import Difference
+from comparing.results import NOTHING, Difference
 
 # The lines so far, each with its result in the earlier release. The last one differs.
 Steps = list[tuple[str, dict]]
@@ -44,6 +45,22 @@ def closes_a_loop(steps: Steps) -> bool:
     return target == f"{name}."
 
 
+def keeps_a_comment(steps: Steps, was: str, now: str) -> bool:
+    """Today's value has an imported line's comment, or the earlier one is that line without it."""
+    for address, name, comment in re.findall(r"'([\d.]+) (\S+) # ([^']+)'", steps[-1][0]):
+        is_bare = was == json.dumps(f'"{name}"') or was.startswith(f'"+ entry {address}: ')
+        if comment in now or (now == NOTHING and is_bare):
+            return True
+    return False
+
+
 CORRECTIONS = [
     Correction("0.8.0", r"record (add|set) \S+ CNAME ", ".*", closes_a_loop, "an alias looped"),
+    Correction(
+        "0.8.0",
+        "address import",
+        r"output\.\S+: (.*) => (.*)",
+        keeps_a_comment,
+        "an import dropped a line's comment",
+    ),
 ]
