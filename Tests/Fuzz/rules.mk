@@ -40,7 +40,7 @@ fuzz-query:
 FUZZ_ANSWER := $(wildcard $(addprefix Sources/Publish/Nameserver/,Answering/*.swift Answering/*/*.swift \
     Table/*.swift Transfers/Announcer.swift Transfers/TransferSettings.swift ZoneStore.swift NameserverError.swift \
     NameserverSettings.swift PrivateZones.swift Dnstap/DnstapSettings.swift Updates/UpdateQueue.swift \
-    Updates/SignatureFailures.swift Transfers/TransferOffer.swift))
+    Updates/SignatureFailures.swift Transfers/TransferOffer.swift Transfers/CopyJudge.swift))
 
 .PHONY: fuzz-wire
 fuzz-wire: fuzz-hmac
