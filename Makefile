@@ -213,7 +213,7 @@ on_swift_files := tools/project-files | grep '\.swift$$' | xargs -n 500 -d '\n'
 
 .PHONY: lint
 lint: BUILD_PACKAGES += $(LINTERS)
-lint: dependencies ## Check Swift's format and the scripts; TidyTests checks which module imports which
+lint: dependencies ## Check Swift's format and the scripts
 	@set -o pipefail; $(on_swift_files) swift format lint --strict --parallel
 	@Tests/Lint/run
 
