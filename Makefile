@@ -181,7 +181,7 @@ bench: servers ## Compare speed with other programs (ONLY=name for one benchmark
 	@# The NetBox benchmark does not start the agent.
 	$(if $(filter netbox,$(ONLY)),,$(call build_with,$(RELEASE)))
 	@# The benchmarks in this list need only the agent, and no program of their own.
-	@for product in $(if $(filter footprint scale host page smartproxy updates,$(ONLY)),,$(BENCHED)); do \
+	@for product in $(if $(filter footprint scale host page smartproxy updates wide,$(ONLY)),,$(BENCHED)); do \
 	    PIPAM_BENCHMARKS=1 $(RELEASE) --product $$product || exit 1; \
 	done
 	@[ -z "$(ONLY)" ] || [ -x "Benchmarks/$(ONLY)/run" ] || \
