@@ -24,9 +24,6 @@ package enum KernelRoutes {
 
     /// The routes that lead out of this host, the narrowest first.
     static func all() -> [Route] {
-        let rows = { (name: String) in
-            table(name).split(separator: "\n").map { $0.split(whereSeparator: \.isWhitespace) }
-        }
         let route = { (address: IPAddress, length: Int, interface: Substring, flags: Substring) in
             CIDR(address, prefixLength: length).map {
                 Route(
@@ -34,14 +31,14 @@ package enum KernelRoutes {
                     isAttached: !leadsOverRouter(flags) && (1..<address.bitWidth).contains(length))
             }
         }
-        let ipv4 = rows("route").compactMap { fields -> Route? in
+        let ipv4 = rows(of: table("route")).compactMap { fields -> Route? in
             guard fields.count > 7, let memory = UInt32(fields[1], radix: 16),
                 let mask = UInt32(fields[7], radix: 16)
             else { return nil }
             let address = IPv4Address(bits: UInt32(bigEndian: memory))
             return route(.v4(address), mask.nonzeroBitCount, fields[0], fields[3])
         }
-        let ipv6 = rows("ipv6_route").compactMap { fields -> Route? in
+        let ipv6 = rows(of: table("ipv6_route")).compactMap { fields -> Route? in
             guard fields.count > 9, let high = UInt64(fields[0].prefix(16), radix: 16),
                 let low = UInt64(fields[0].suffix(16), radix: 16),
                 let length = Int(fields[1], radix: 16)
@@ -61,8 +58,7 @@ package enum KernelRoutes {
     /// - Parameter ipv4: /proc/net/route: interface, destination, router, flags; addresses in
     ///   memory order.
     static func routers(ipv4: String) -> [IPAddress] {
-        ipv4.split(separator: "\n").dropFirst().compactMap { line in
-            let fields = line.split(whereSeparator: \.isWhitespace)
+        rows(of: ipv4).dropFirst().compactMap { fields in
             guard fields.count > 3, leadsOverRouter(fields[3]),
                 let memory = UInt32(fields[2], radix: 16)
             else { return nil }
@@ -75,13 +71,20 @@ package enum KernelRoutes {
     /// - Parameter ipv6: destination and source with their lengths, router, metric, two counts,
     ///   flags.
     static func routers(ipv6: String) -> [IPAddress] {
-        ipv6.split(separator: "\n").compactMap { line in
-            let fields = line.split(whereSeparator: \.isWhitespace)
+        rows(of: ipv6).compactMap { fields in
             guard fields.count > 8, leadsOverRouter(fields[8]), fields[4].utf8.count == 32,
                 let high = UInt64(fields[4].prefix(16), radix: 16),
                 let low = UInt64(fields[4].suffix(16), radix: 16)
             else { return nil }
             return .v6(IPv6Address(high: high, low: low))
+        }
+    }
+
+    /// The fields of each line. Each claim reads the tables, and bytes are split much faster than
+    /// characters.
+    private static func rows(of table: String) -> [[Substring]] {
+        table.utf8.split(separator: UInt8(ascii: "\n")).map { line in
+            line.split { $0 <= UInt8(ascii: " ") }.map(Substring.init)
         }
     }
 

@@ -150,6 +150,17 @@ package final class PartStatus: Sendable {
         set(current.source.allProblems, of: .api)
     }
 
+    /// Updates a provider's status with a report. Returns the conflicts that are new.
+    @discardableResult
+    package func recordProvider(
+        _ report: PublishingReport, for request: PublishingRequest, atSeconds seconds: UInt64
+    ) -> [ProviderStatus.NamedEntry] {
+        defer { changed.send() }
+        return values.withLock {
+            $0.providers[report.provider]?.record(report, for: request, atSeconds: seconds) ?? []
+        }
+    }
+
     /// Sets what is muted, see `ProblemRegistry.mute`.
     package func mute(_ mutes: Mutes, on host: String) {
         values.withLock { $0.problems.mute(mutes, on: host) }

@@ -48,15 +48,18 @@ extension ProviderStatus {
 
     /// A single problem that covers all conflicts, since a zone made by hand can have hundreds.
     private var conflictProblem: Problem? {
-        let all = entries(.conflict)
-        // A PTR record may only wait for its name.
-        let conflicts = all.filter { $0.type != "PTR" } + all.filter { $0.type == "PTR" }
-        guard let first = conflicts.first else { return nil }
+        if let (key, first) = open.firstConflict {
+            return .providerConflict(
+                name, first: "\(key)", items: open.conflictItems, reason: first.reason,
+                adoptableZone: first.isAdoptable ? first.zone : nil)
+        }
+        let objects = entries(.conflict)
         // At an IPAM server, the reason has the whole command.
-        let zone = first.open.isAdoptable && openObjects.isEmpty ? first.open.zone : nil
-        return .providerConflict(
-            name, entries: conflicts.map(\.description), reason: first.open.reason,
-            adoptableZone: zone)
+        return objects.first.map { first in
+            .providerConflict(
+                name, first: first.description, items: objects.map { "\(name) \($0.description)" },
+                reason: first.open.reason, adoptableZone: nil)
+        }
     }
 
     private var driftProblem: Problem? {
@@ -100,15 +103,16 @@ extension Problem {
 
     /// Entries cannot be written, since the provider has conflicting ones or refuses them.
     ///
-    /// - Parameter entries: all that cannot be written; not empty.
+    /// - Parameter first: the one to name.
+    /// - Parameter items: all that cannot be written, each behind the provider's name.
     /// - Parameter reason: that of the first, with its own advice.
     /// - Parameter adoptableZone: the zone of the first, if a person made a record with the same
     ///   data.
     static func providerConflict(
-        _ name: String, entries: [String], reason: String, adoptableZone: String?
+        _ name: String, first: String, items: [String], reason: String, adoptableZone: String?
     ) -> Problem {
-        let rest = entries.count > 1 ? " (and \(entries.count - 1) more)" : ""
-        let fault: Phrase = "\(phrase(entry: entries[0]))\(rest) cannot be written"
+        let rest = items.count > 1 ? " (and \(items.count - 1) more)" : ""
+        let fault: Phrase = "\(phrase(entry: first))\(rest) cannot be written"
         var details: Phrase = "reason: \(unstructured: reason)"
         var remedies = ProblemCode.providerConflict.remedies
         if let adoptableZone {
@@ -119,7 +123,7 @@ extension Problem {
         return Problem(
             .providerConflict, .provider(name), "\(fault) at provider \(name)", details: details,
             message: "\(fault): \(adoptableZone == nil ? reason : details.description)",
-            remedies: remedies, items: entries.map { "\(name) \($0)" })
+            remedies: remedies, items: items)
     }
 
     /// Formats an entry's key for a message. Its first word is treated as a domain name, since the

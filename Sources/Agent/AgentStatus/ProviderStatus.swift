@@ -1,13 +1,13 @@
 package import Inventory
 package import Planning
-package import Records
+import Records
 
 /// The status of one provider, collected from the reports of all requests to it.
 package struct ProviderStatus: Sendable {
     /// An unresolved difference between the provider's entries and the plan.
     package struct OpenEntry: Hashable, Sendable {
         /// Why the entry stays as it is.
-        package enum Cause: Hashable, Sendable {
+        package enum Cause: Hashable, Sendable, CaseIterable {
             /// Somebody else owns the entry.
             case conflict
             /// The brake holds it back.
@@ -70,7 +70,7 @@ package struct ProviderStatus: Sendable {
     /// The zones that still have records of ours from an earlier domain or network.
     package private(set) var leftZones: Set<String> = []
     /// Record sets that differ from the plan, and that only a person can correct.
-    package private(set) var open: [RecordSetKey: OpenEntry] = [:]
+    package private(set) var open: OpenRecordSets
     /// Objects at an IPAM server that differ from the plan, and that only a person can correct.
     package private(set) var openObjects: [IPAMObjectName: OpenEntry] = [:]
     /// Our address records that stand beside somebody else's, each with its zone.
@@ -88,15 +88,20 @@ package struct ProviderStatus: Sendable {
 
     package init(name: String) {
         self.name = name
+        open = OpenRecordSets(at: name)
     }
 
-    /// Updates the status with a report.
+    /// What a report changes in `open`; `nil` removes an entry.
+    private typealias OpenChanges = [RecordSetKey: OpenEntry?]
+
+    /// Updates the status with a report. Returns the conflicts that are new or have changed.
+    @discardableResult
     package mutating func record(
         _ report: PublishingReport, for request: PublishingRequest, atSeconds seconds: UInt64
-    ) {
+    ) -> [NamedEntry] {
         written += UInt64(report.written)
         // A cancelled request says nothing about the provider.
-        guard report.failure?.kind != .cancelled else { return }
+        guard report.failure?.kind != .cancelled else { return [] }
         if !report.server.isEmpty {
             server = report.server
             missingPermissions = report.missingPermissions
@@ -110,30 +115,35 @@ package struct ProviderStatus: Sendable {
         // A plan to adopt or remove entries does not show which ones are missing or wrong.
         guard request.comparesWithState else {
             for zone in report.zones { zones[zone.zone]?.grow(by: zone.growth) }
-            return
+            return []
         }
-        let isWhole = request.depth == .everything && request.zone == nil && report.failure == nil
-        if isWhole {
+        let formerObjects = openObjects
+        var changes = OpenChanges()
+        if request.depth == .everything, request.zone == nil, report.failure == nil {
             zones = [:]
-            open = [:]
+            changes = open.entries.mapValues { _ in nil }
             openObjects = [:]
             besideForeign = [:]
             hasUnlistedZones = report.proposedZones != nil
             leftZones = report.leftZones
         }
-        forget(report)
-        for zone in report.zones { record(zone, of: request) }
+        forget(report, &changes)
+        for zone in report.zones { record(zone, of: request, &changes) }
         for (key, reason) in report.withoutZone {
-            open[key] = OpenEntry(zone: nil, cause: .conflict, reason: reason)
+            changes[key] = OpenEntry(zone: nil, cause: .conflict, reason: reason)
         }
+        return Self.named(
+            open.apply(changes),
+            openObjects.filter { $1.cause == .conflict && formerObjects[$0] != $1 })
     }
 
     /// Removes the entries that this report is about, unless their zone was not reached.
-    private mutating func forget(_ report: PublishingReport) {
+    private mutating func forget(_ report: PublishingReport, _ changes: inout OpenChanges) {
         let seen = Set(
             report.zones.filter { $0.plan != nil || $0.obstacle != nil }.map(\.zone))
-        for key in report.checked where open[key]?.zone.map(seen.contains) ?? true {
-            open[key] = nil
+        for key in report.checked {
+            guard let entry = open[key], entry.zone.map(seen.contains) ?? true else { continue }
+            changes[key] = .some(nil)
         }
         besideForeign = besideForeign.filter { key, zone in
             !(report.checked.contains(key) && seen.contains(zone))
@@ -141,13 +151,16 @@ package struct ProviderStatus: Sendable {
     }
 
     private mutating func record(
-        _ report: PublishingReport.ZoneReport, of request: PublishingRequest
+        _ report: PublishingReport.ZoneReport, of request: PublishingRequest,
+        _ changes: inout OpenChanges
     ) {
         var zone = Zone()
         zone.isApproved = report.isApproved
         zone.obstacle = report.obstacle
         zone.warnings = report.warnings
-        let holdsStill = open.values.contains { $0.cause == .held && $0.zone == report.zone }
+        let holdsStill = open.entries(.held).contains {
+            $1.zone == report.zone && changes[$0] == nil
+        }
         zone.brake = report.plan?.brake ?? (holdsStill ? zones[report.zone]?.brake : nil)
         zone.foreignNames = report.foreignNames ?? zones[report.zone]?.foreignNames
         zone.entries = zones[report.zone]?.entries
@@ -158,32 +171,44 @@ package struct ProviderStatus: Sendable {
         }
         if let objects = report.objects { record(objects, report, request, &zone) }
         zones[report.zone] = zone
-        markOpen(
-            report.unread.filter { open[$0] == nil }.map { ($0, Self.unapproved) }, .unapproved,
-            report.zone)
+        for key in report.unread where (changes[key] ?? open[key]) == nil {
+            changes[key] = OpenEntry(zone: report.zone, cause: .unapproved, reason: Self.unapproved)
+        }
         guard let plan = report.plan else { return }
-        let steps = plan.groups.flatMap(\.steps)
         if request.depth == .everything { leftZones.remove(report.zone) }
         if !report.left.isSubset(of: report.done) { leftZones.insert(report.zone) }
         for key in report.besideForeign { besideForeign[key] = report.zone }
+        Self.record(plan, of: report, request, &changes)
+    }
+
+    /// Notes the record sets that a plan leaves unresolved, each with its reason.
+    private static func record(
+        _ plan: RecordPlan, of report: PublishingReport.ZoneReport, _ request: PublishingRequest,
+        _ changes: inout OpenChanges
+    ) {
+        func mark(_ keys: some Sequence<RecordSetKey>, _ cause: OpenEntry.Cause, _ reason: String) {
+            for key in keys {
+                changes[key] = OpenEntry(zone: report.zone, cause: cause, reason: reason)
+            }
+        }
+        let steps = plan.groups.flatMap(\.steps).map(\.key)
         // Record sets that exist only at the provider are not in `checked`.
-        for step in steps { open[step.key] = nil }
+        for key in steps { changes[key] = .some(nil) }
         for conflict in plan.conflicts {
             let (current, wanted) = conflict.lines
-            open[conflict.key] = OpenEntry(
+            changes[conflict.key] = OpenEntry(
                 zone: report.zone, cause: .conflict, reason: conflict.reason.description,
                 isAdoptable: conflict.reason == .unmarked(isEqual: true), current: current,
                 wanted: wanted)
         }
-        markOpen(report.refused.map { ($0.key, $0.value) }, .conflict, report.zone)
+        for (key, reason) in report.refused { mark([key], .conflict, reason) }
         if !report.isApproved {
-            markOpen(steps.map { ($0.key, Self.unapproved) }, .unapproved, report.zone)
+            mark(steps, .unapproved, unapproved)
         } else if !request.mayWrite {
-            markOpen(report.drifted.map { ($0, Self.drifted) }, .drifted, report.zone)
+            mark(report.drifted, .drifted, drifted)
         }
         if let brake = plan.brake {
-            let held = plan.held.flatMap(\.steps).map(\.key)
-            markOpen(held.map { ($0, "held back by the brake: \(brake)") }, .held, report.zone)
+            mark(plan.held.flatMap(\.steps).map(\.key), .held, "held back by the brake: \(brake)")
         }
     }
 
@@ -191,15 +216,6 @@ package struct ProviderStatus: Sendable {
         "somebody else changed it there; pipam reconcile corrects it"
     private static let unapproved =
         "the zone was never written to; see pipamctl plan show, then run pipamctl plan apply"
-
-    /// Records these record sets as unresolved, each with its reason.
-    private mutating func markOpen(
-        _ entries: [(RecordSetKey, String)], _ cause: OpenEntry.Cause, _ zone: String
-    ) {
-        for (key, reason) in entries {
-            open[key] = OpenEntry(zone: zone, cause: cause, reason: reason)
-        }
-    }
 }
 
 // MARK: - IPAM servers
@@ -246,7 +262,7 @@ extension ProviderStatus {
 
 extension ProviderStatus {
     /// An unresolved difference at the provider, with the entry's name and type as text.
-    package struct NamedEntry {
+    package struct NamedEntry: Sendable {
         /// The name of the record set or object, without its type.
         package let name: String
         /// The record type, or the kind of object.
@@ -259,27 +275,30 @@ extension ProviderStatus {
 
     /// All unresolved entries with one cause, sorted by zone and name.
     package func entries(_ cause: OpenEntry.Cause) -> [NamedEntry] {
-        let sets = open.filter { $0.value.cause == cause }
-            .sorted { ($0.value.zone ?? "", $0.key) < ($1.value.zone ?? "", $1.key) }
+        Self.named(open.entries(cause), openObjects.filter { $0.value.cause == cause })
+    }
+
+    private static func named(
+        _ sets: [RecordSetKey: OpenEntry], _ objects: [IPAMObjectName: OpenEntry]
+    ) -> [NamedEntry] {
+        sets.sorted { ($0.value.zone ?? "", $0.key) < ($1.value.zone ?? "", $1.key) }
             .map { key, open in
                 NamedEntry(
                     name: key.owner.description, type: key.type.description,
                     description: "\(key)", open: open)
             }
-        let objects = openObjects.filter { $0.value.cause == cause }.sorted { $0.key < $1.key }
-            .map { key, open in
+            + objects.sorted { $0.key < $1.key }.map { key, open in
                 NamedEntry(name: key.name, type: key.kind, description: "\(key)", open: open)
             }
-        return sets + objects
     }
 
     /// All causes for which there are unresolved entries.
     package var causes: Set<OpenEntry.Cause> {
-        Set(open.values.map(\.cause) + openObjects.values.map(\.cause))
+        Set(OpenEntry.Cause.allCases.filter { count($0) > 0 })
     }
 
     /// How many unresolved entries have this cause.
     package func count(_ cause: OpenEntry.Cause) -> Int {
-        open.values.count { $0.cause == cause } + openObjects.values.count { $0.cause == cause }
+        open.count(cause) + openObjects.values.count { $0.cause == cause }
     }
 }

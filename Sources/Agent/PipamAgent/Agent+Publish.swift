@@ -94,9 +94,8 @@ extension Agent {
     /// Updates a provider's status with a report, and records events about it.
     private func recordOutcome(_ report: PublishingReport, _ request: PublishingRequest) {
         let now = WallClock.nowSeconds()
-        let before = parts.current.providers[report.provider]
-        parts.update { $0.providers[report.provider]?.record(report, for: request, atSeconds: now) }
-        feed.record(report, before: before, after: parts.current.providers[report.provider])
+        let conflicts = parts.recordProvider(report, for: request, atSeconds: now)
+        feed.record(report, newConflicts: conflicts)
         problemsChanged.send()
     }
 

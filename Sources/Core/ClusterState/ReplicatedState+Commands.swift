@@ -44,10 +44,7 @@ extension ReplicatedState {
             return resolvePendingSettings(version: version, isApproved: isApproved)
         case .changeNetwork(let change): return apply([change])
         case .edit(let edit): return apply(edit, of: command, by: node)
-        case .reportHosts(let reported):
-            hosts = mergedHosts(reported)
-            forgetLinksOfFormerHosts()
-            return (.done, rederive())
+        case .reportHosts(let reported): return (.done, setHosts(reported))
         case .advance:
             if node != nil { advanceLeaderClock(to: command.timeSeconds) }
             // The end of a zone gets a command of its own: the brake lets an operator's change

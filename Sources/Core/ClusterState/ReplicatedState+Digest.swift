@@ -4,16 +4,15 @@ package import Records
 import Zones
 
 extension ReplicatedState {
-    /// A hash of everything that must be equal on every node at one index. Claims and static record
-    /// sets are hashed as they change, the rest at each call, so call it on a copy and not in
-    /// the state store.
+    /// A hash of everything that must be equal on every node at one index. Claims and zones are
+    /// hashed as they change, the rest at each call, so call it on a copy and not in the state
+    /// store.
     ///
     /// Two versions of the program give the same digest only if they encode the same messages, as
     /// they do at one level.
     package var digest: Digest128 {
-        var octets =
-            guestsDigest.octets + claimStore.active.digest.octets + staticIndex.digest.octets
-        octets += claimStore.ended.digest.octets
+        var octets = guestsDigest.octets + claimStore.active.digest.octets
+        octets += staticIndex.digest(of: zones.statics).octets + claimStore.ended.digest.octets
         let records =
             headRecords + serialRecords + brakeRecords + formerProviderRecords
             + staticZoneRecords + stageRecords + signedZoneRecords + ipamLedgerRecords

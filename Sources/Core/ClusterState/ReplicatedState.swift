@@ -134,6 +134,10 @@ package struct ReplicatedState: Sendable {
     /// What the last command did if it was an `edit`, and how entries followed it.
     package internal(set) var lastSteps: [EditStep] = []
 
+    /// Whether every change of the settings derives all guests and zones again. Tests set this to
+    /// compare the outcomes.
+    var derivesEverything = false
+
     /// The guests' DNS names at which the current command has edited a record or an alias.
     var editedGuestNames: Set<DomainName> = []
 

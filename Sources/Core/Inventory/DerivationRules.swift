@@ -48,4 +48,8 @@ package struct DerivationRules: Hashable, Sendable {
 
     /// An import of entries records its DHCP pools in the same edit.
     package var importsPools: Bool { level >= Level.v090 }
+
+    /// New settings, hosts and zones leave the guests alone that they cannot affect. Below this
+    /// level, they stamp each guest with their time, and make it pending for IPAM servers.
+    package var derivesAffectedOnly: Bool { level >= Level.v090 }
 }

@@ -41,7 +41,13 @@ package struct Mutes: Equatable, Sendable {
 
     /// Whether all items of a problem are muted, or it is caused only by muted host outages.
     package func covers(_ problem: Problem) -> Bool {
-        !problem.absentHosts.isEmpty && problem.absentHosts.allSatisfy(mayBeOff)
+        // A provider's problem may have an item for each guest, and all begin with its name.
+        if problem.code.keyHead == .provider, case .provider(let name, _) = problem.subject,
+            self[ProblemKey(problem.code, name)]
+        {
+            return true
+        }
+        return !problem.absentHosts.isEmpty && problem.absentHosts.allSatisfy(mayBeOff)
             || problem.allItems.allSatisfy { covers(problem.key(of: $0)) }
     }
 

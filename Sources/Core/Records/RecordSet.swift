@@ -101,12 +101,11 @@ package struct RecordSet: Hashable, Sendable {
 
     /// Sorts the data and drops duplicates. `data` must not be empty.
     package init(
-        owner: DomainName, type: RecordType, ttlSeconds: UInt32, data: some Sequence<[UInt8]>,
+        owner: DomainName, type: RecordType, ttlSeconds: UInt32, data: [[UInt8]],
         signatures: [[UInt8]] = []
     ) {
         key = RecordSetKey(owner: owner, type: type)
         self.ttlSeconds = ttlSeconds
-        let data = Array(data)
         self.data =
             data.count == 1 ? data : Set(data).sorted { $0.lexicographicallyPrecedes($1) }
         self.signatures =
@@ -130,6 +129,17 @@ package struct RecordSet: Hashable, Sendable {
         RecordSet(self, signatures: signatures)
     }
 
+    /// An equal set that takes less memory, since it shares its name and data with others.
+    ///
+    /// - Parameter others: sets of the same name.
+    package func sharingMemory(with others: [RecordSet]) -> RecordSet {
+        guard let owner = others.first?.key.owner, owner == key.owner else { return self }
+        let same = others.first { $0.key.type == key.type && $0.data == data }
+        return RecordSet(
+            owner: owner, type: key.type, ttlSeconds: ttlSeconds, data: same?.data ?? data,
+            signatures: signatures)
+    }
+
     /// The set with other data, and the same TTL; `nil` without any.
     package func replacing(_ data: [[UInt8]]) -> RecordSet? {
         guard !data.isEmpty else { return nil }
@@ -141,19 +151,33 @@ package struct RecordSet: Hashable, Sendable {
 }
 
 extension RecordSet {
+    /// The size of the data of all records and signatures.
+    package var dataOctets: Int {
+        data.reduce(0) { $0 + $1.count } + signatures.reduce(0) { $0 + $1.count }
+    }
+
     /// The hash of the whole set: owner in wire form, type, TTL, each record's length and data, and
     /// the same of each signature.
     package var digest: Digest128 {
         let owner = key.owner.wire
         var octets: [UInt8] = []
-        octets.reserveCapacity(owner.count + 6 + data.reduce(0) { $0 + 2 + $1.count })
-        octets += owner
-        octets += [UInt8(key.type.rawValue >> 8), UInt8(truncatingIfNeeded: key.type.rawValue)]
-        octets += ttlSeconds.networkOctets
-        for record in data + signatures {
-            octets += [UInt8(record.count >> 8), UInt8(truncatingIfNeeded: record.count)]
-            octets += record
+        func append(_ number: some BinaryInteger) {
+            octets.append(UInt8(truncatingIfNeeded: number >> 8))
+            octets.append(UInt8(truncatingIfNeeded: number))
         }
+        func append(_ records: [[UInt8]]) {
+            for record in records {
+                append(record.count)
+                octets += record
+            }
+        }
+        octets.reserveCapacity(owner.count + 6 + 2 * (data.count + signatures.count) + dataOctets)
+        octets += owner
+        append(key.type.rawValue)
+        append(ttlSeconds >> 16)
+        append(ttlSeconds)
+        append(data)
+        append(signatures)
         return Digest128(hashing: octets)
     }
 }

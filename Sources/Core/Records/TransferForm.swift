@@ -12,7 +12,7 @@ package enum TransferForm {
     /// How many octets a set takes at most, its signatures included.
     package static func sizeOctets(of set: RecordSet, in apex: DomainName) -> Int {
         let head = set.key.owner.wire.count - apex.wire.count + apexPointer.count + fixedOctets
-        return (set.data + set.signatures).reduce(0) { $0 + head + $1.count }
+        return head * (set.data.count + set.signatures.count) + set.dataOctets
     }
 
     /// Adds a whole set, whose owner lies in the zone, and its signatures.

@@ -5,11 +5,13 @@ extension DomainName {
     /// Labels put in front one by one: the first of `labels` ends up next to `parent`.
     fileprivate init(_ labels: [String], under parent: DomainName) {
         var wire: [UInt8] = []
+        wire.reserveCapacity(labels.reduce(parent.wire.count) { $0 + 1 + $1.utf8.count })
         for label in labels.reversed() {
             wire.append(UInt8(label.utf8.count))
             wire += label.utf8
         }
-        guard let name = DomainName(wire: wire + parent.wire) else {
+        wire += parent.wire
+        guard let name = DomainName(wire: wire) else {
             preconditionFailure("reverse names are at most 74 bytes long: \(labels) in \(parent)")
         }
         self = name
@@ -24,8 +26,7 @@ extension DomainName {
     fileprivate init(reverseOf address: IPAddress, labelCount: Int) {
         switch address {
         case .v4(let address):
-            self.init(
-                address.octets.prefix(labelCount).map { String($0) }, under: .inAddrArpa)
+            self.init(address.octets.prefix(labelCount).map { String($0) }, under: .inAddrArpa)
         case .v6(let address):
             self.init(
                 address.nibbles.prefix(labelCount).map { String($0, radix: 16) }, under: .ip6Arpa)

@@ -20,7 +20,7 @@ extension ZoneSet {
             return addresses.contains { $0.isIPv4 && AddressClass.isPrivate($0) } ? 0 : 1
         }
         let server = zone.set(RecordSetKey(owner: zone.authority.primary, type: .a))
-        let ranked = zone.sets.values.prefix(Self.candidateLimit).filter { $0 != server }
+        let ranked = zone.sets.prefix(Self.candidateLimit).filter { $0 != server }
             .map { (rank: rank($0), set: $0) }
             .sorted { ($0.rank, $0.set.key) < ($1.rank, $1.set.key) }
         return Array(ranked.lazy.map(\.set).filter(isAnswered).prefix(2))
@@ -29,8 +29,8 @@ extension ZoneSet {
 
     /// Whether a CNAME or DNAME record of the zone leads to a name that other servers have.
     package func hasOutsideAlias(in zone: Zone) -> Bool {
-        zone.sets.contains { key, set in
-            guard key.type == .cname || key.type == .dname,
+        zone.sets.contains { set in
+            guard set.key.type == .cname || set.key.type == .dname,
                 let target = set.data.first.flatMap({ DomainName(wire: $0) })
             else { return false }
             return !holds(target)

@@ -39,6 +39,25 @@ extension ZoneSet {
         }
     }
 
+    /// The guests' claims to a name, or to the PTR record that is at it.
+    package func claims(at name: DomainName) -> [(guest: GuestID, claim: Publication.Claim)] {
+        var found: [(guest: GuestID, claim: Publication.Claim)] = []
+        for guest in index.claimants(of: name).map(\.guest) {
+            for stamped in index.claims(of: guest) where stamped.claim.name == name {
+                found.append((guest, stamped.claim))
+            }
+        }
+        guard let address = address(ofPointer: name) else { return found }
+        for place in index.routingDomains.flatMap({ index.places(of: .init(address, in: $0)) }) {
+            guard let claim = index.claim(at: place)?.claim, case .host(_, _, true, _) = claim
+            else {
+                continue
+            }
+            found.append((place.guest, claim))
+        }
+        return found
+    }
+
     /// What a guest's alias points at; `nil` for everything else.
     package func aliasTarget(of key: RecordSetKey) -> DomainName? {
         guard key.type == .cname, !isOwn(key), let holder = index.holder(of: key.owner) else {

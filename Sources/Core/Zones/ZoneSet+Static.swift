@@ -68,6 +68,15 @@ extension ZoneSet {
         touched.recordTouched(key, types: types)
     }
 
+    /// The owners of static sets that lie in no zone.
+    package var staticOwnersOutsideZones: [DomainName] {
+        // Below a parent outside of all zones, only the zones' own names are inside one.
+        let apexes = Dictionary(
+            grouping: zones.keys.filter(statics.holds).filter(holds), by: \.parent)
+        let areInside = statics.parents.counts.allSatisfy { holds($0) || apexes[$0]?.count == $1 }
+        return areInside ? [] : statics.sets.owners { !holds($0) }
+    }
+
     /// Replaces all static records and zones, before `restore`.
     package mutating func adopt(_ statics: StaticRecords) {
         self.statics = statics
@@ -123,7 +132,7 @@ extension ZoneSet {
     /// Static records at a name leave no room there for a guest's set of a type.
     func isTaken(_ name: DomainName, from type: RecordType?) -> Bool {
         guard let type else { return statics.holds(name) }
-        return statics.types(at: name).contains { $0.leavesNoRoom(for: type) }
+        return statics.sets(at: name).contains { $0.key.type.leavesNoRoom(for: type) }
     }
 
     /// The delegation or redirection within the name's zone that the name lies below.
@@ -199,8 +208,10 @@ extension ZoneSet {
             type?.leavesNoRoom(for: guests) ?? true && self.obstacle(at: name, to: guests) == nil
         }
         if let address = address(ofPointer: name) {
-            guard isLost(.ptr) else { return [] }
-            return pointerSet(of: address, owner: name).map { [$0.guest] } ?? []
+            guard let pointer = pointerSet(of: address, owner: name), isLost(.ptr) else {
+                return []
+            }
+            return [pointer.guest]
         }
         guard let holder = index.holder(of: name),
             forwardSets(of: name).keys.contains(where: isLost)
@@ -234,13 +245,19 @@ extension ZoneSet {
     }
 
     /// The names below some others that guests claim or provisioned records have, also of PTR sets.
-    private func claimedNames(below names: Set<DomainName>) -> [DomainName] {
+    func claimedNames(below names: Set<DomainName>) -> [DomainName] {
         guard !names.isEmpty else { return [] }
-        let isBelow = { (name: DomainName) in name.ancestors.contains(where: names.contains) }
+        let isBelow = { (name: DomainName) in
+            names.contains { name != $0 && name.isAtOrBelow($0) }
+        }
         let provisioned = self.provisioned.owners.filter(isBelow)
-        let forward = names.allSatisfy(\.isReverse) ? [] : index.names.filter(isBelow)
-        guard names.contains(where: \.isReverse) else { return forward + provisioned }
-        let pointers = Set(index.addresses.map(\.address)).compactMap(pointerOwner)
+        let forward = names.contains(where: index.hasNames) ? index.names.filter(isBelow) : []
+        let reverse = settings.reverse.filter { zone in
+            names.contains {
+                $0.isReverse && ($0.isAtOrBelow(zone.apex) || zone.apex.isAtOrBelow($0))
+            }
+        }
+        let pointers = index.addresses(in: reverse.map(\.network)).compactMap(pointerOwner)
         return forward + provisioned + pointers.filter(isBelow)
     }
 

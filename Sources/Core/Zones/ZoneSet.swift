@@ -18,14 +18,16 @@ package struct ZoneSet: Sendable {
     /// has counted or held back a change.
     package internal(set) var brakes: [DomainName: ZoneBrake] = [:]
 
-    private(set) var settings = ZoneSettings()
+    var settings = ZoneSettings()
     /// The rules that the zones follow from.
     package var rules: DerivationRules { settings.rules }
     /// The zones that the settings name.
-    private(set) var configuredApexes: Set<DomainName> = []
+    var configuredApexes: Set<DomainName> = []
+    /// The lengths of the zones' names in wire form, the longest first.
+    var apexOctetCounts: [Int] = []
     /// The catalog zone (RFC 9432), if there is one.
-    package private(set) var catalog: DomainName?
-    private(set) var fixed = FixedRecords()
+    package internal(set) var catalog: DomainName?
+    var fixed = FixedRecords()
     /// Static records and zones.
     package internal(set) var statics = StaticRecords()
     /// Records for provisioned hosts.
@@ -35,12 +37,12 @@ package struct ZoneSet: Sendable {
     /// The number of record sets that do not come from guests, keyed by zone apex.
     var fixedCounts: [DomainName: Int] = [:]
     /// The direct child zones of each zone, keyed by the parent's apex.
-    private(set) var innerZones: [DomainName: [DomainName]] = [:]
+    var innerZones: [DomainName: [DomainName]] = [:]
     /// The delegations to child zones, keyed by the parent's apex.
     var zoneCuts: [DomainName: ZoneCuts] = [:]
     /// The names that have a placeholder against a wildcard, keyed by zone apex.
     var placeholders: [DomainName: Set<DomainName>] = [:]
-    private var reverseZones = ReverseIndex([])
+    var reverseZones = ReverseIndex([])
     var index = ClaimIndex()
     /// PTR reservations: a guest gets an address's PTR record only with a MAC address listed here.
     package internal(set) var keptPointers: [ScopedAddress: [MACAddress]] = [:]
@@ -169,42 +171,51 @@ extension ZoneSet {
             }
         }
         for address in touched.addresses {
-            guard let owner = pointerOwner(of: address) else { continue }
-            let key = RecordSetKey(owner: owner, type: .ptr)
-            guard !isOwn(key) else { continue }
-            wanted[key] = .some(pointer(key, of: address))
+            if let (key, set) = wantedPointer(of: address) { wanted[key] = .some(set) }
         }
         return wanted
+    }
+
+    /// The PTR set that an address should have; `nil` if it lies in no reverse zone, or the set is
+    /// the operator's or a host's.
+    func wantedPointer(of address: IPAddress) -> (key: RecordSetKey, set: RecordSet?)? {
+        guard let owner = pointerOwner(of: address) else { return nil }
+        let key = RecordSetKey(owner: owner, type: .ptr)
+        return isOwn(key) ? nil : (key, pointer(key, of: address))
     }
 
     /// Returns the record sets that a name should have, keyed by type. A `nil` value means that no
     /// set of that type should exist.
     private func wantedSets(at name: DomainName) -> [RecordType: RecordSet?] {
-        var sets: [RecordType: RecordSet] = [:]
-        var types: [RecordType] = [.a, .aaaa, .cname]
-        if isOwn(name) {
-            sets = ownSets(at: name)
-            types.append(.ptr)
-        }
+        let hasOwn = isOwn(name)
+        let sets = derivedSets(at: name, besides: hasOwn ? ownSets(at: name) : [:])
+        var types: [RecordType] = hasOwn ? [.a, .aaaa, .cname, .ptr] : [.a, .aaaa, .cname]
+        types += provisioned.keyed.byName[name]?.map(\.records.key.type) ?? []
+        types += touched.ownTypes[name] ?? []
+        if touched.formerTypes[name] != nil { types += FixedRecords.types }
+        var wanted: [RecordType: RecordSet?] = [:]
+        for type in types { wanted[type] = .some(sets[type]) }
+        // Sets that a static CNAME had replaced come back when it is removed.
+        for (type, set) in sets { wanted[type] = .some(set) }
+        return wanted
+    }
+
+    /// Adds what guests, Foreman and keys have at a name to the `own` sets there. A guest's PTR set
+    /// is not among them.
+    func derivedSets(at name: DomainName, besides own: [RecordType: RecordSet]) -> [RecordType:
+        RecordSet]
+    {
+        var sets = own
         for (type, set) in forwardSets(of: name)
         where sets[type] == nil && obstacle(at: name, to: type) == nil {
             sets[type] = set
         }
         addProvisioned(at: name, to: &sets)
-        for (set, cover) in keyedSets(at: name) {
+        for (set, cover) in keyedSets(at: name) where cover == nil {
             let type = set.records.key.type
-            types.append(type)
-            if cover == nil { sets[type] = set.records.joined(to: sets[type]) }
+            sets[type] = set.records.joined(to: sets[type])
         }
-        types += touched.ownTypes[name] ?? []
-        var wanted: [RecordType: RecordSet?] = [:]
-        for type in types { wanted[type] = .some(sets[type]) }
-        // Sets that a static CNAME had replaced come back when it is removed.
-        for (type, set) in sets { wanted[type] = .some(set) }
-        for type in FixedRecords.types where touched.formerTypes[name] != nil {
-            wanted[type] = .some(sets[type])
-        }
-        return wanted
+        return sets
     }
 
     /// One record set, in whatever zone it lies.
@@ -229,8 +240,8 @@ extension ZoneSet {
         contents.reserveCapacity(zones.values.reduce(0) { $0 + $1.count })
         for zone in zones.values where zone.apex != catalog {
             let cuts = zoneCuts[zone.apex]?.sets ?? [:]
-            contents += zone.sets.values.lazy.filter { set in
-                !set.key.type.isAuthority && cuts[set.key] == nil
+            for set in zone.sets where !set.key.type.isAuthority && cuts[set.key] == nil {
+                contents.append(set)
             }
         }
         return contents
@@ -242,153 +253,26 @@ extension ZoneSet {
     /// Returns the apex of the closest zone that contains a name. The catalog zone is skipped,
     /// since no ordinary records are put there.
     package func apex(of name: DomainName) -> DomainName? {
-        name.selfAndAncestors.first { zones[$0] != nil && $0 != catalog }
+        for count in apexOctetCounts {
+            guard let suffix = name.suffix(octets: count), let place = zones.index(forKey: suffix),
+                suffix != catalog
+            else { continue }
+            return zones.keys[place]
+        }
+        return nil
     }
 }
 
-// MARK: - Settings
+// MARK: - Whole zones
 
 extension ZoneSet {
-    /// Rebuilds the zones with new settings. A remaining zone gets its next serial only if its
-    /// content changed.
-    ///
-    /// - Parameter hosts: the hosts' names and addresses. Unless the settings exclude hosts, they
-    ///   are published, and serve as name servers if none are configured.
-    /// - Parameter isOperators: only static records changed, which the brake lets through.
-    /// - Parameter change: the change to the cluster's settings; `nil` if they are unchanged.
-    package mutating func configure(
-        _ settings: ZoneSettings, hosts: [ZoneSettings.NameServer], isOperators: Bool = false,
-        after change: SettingsChange? = nil,
-        atSeconds seconds: UInt64
-    ) -> [ZoneChange] {
-        let before = zones
-        let fixedNames = fixed.names.union(cutOwners).union(placeholders.values.joined())
-        origins = ChangeOrigins()
-        rebuild(settings, hosts: hosts)
-        if let change {
-            origins.sightings.formUnion(excused(by: change, since: before))
-        }
-        hold(
-            since: before, fixedNames: fixedNames, isOperators: isOperators,
-            atSeconds: seconds)
-        divideAll()
-        addAllPlaceholders()
-        return changes(since: before, atSeconds: seconds)
-    }
-
-    /// Rebuilds the zones without new serials, for claims already published under the present ones.
-    ///
-    /// - Parameter brakes: their state at these serials.
-    /// - Parameter journals: how the zones came to their serials.
-    package mutating func restore(
-        _ settings: ZoneSettings, hosts: [ZoneSettings.NameServer],
-        brakes: [DomainName: ZoneBrake] = [:], journals: [DomainName: ZoneJournal] = [:]
-    ) {
-        rebuild(settings, hosts: hosts)
-        restore(brakes)
-        divideAll()
-        addAllPlaceholders()
-        restore(journals)
-        for apex in signed.keys { openAll(of: apex) }
-    }
-
-    private mutating func rebuild(
-        _ settings: ZoneSettings, hosts: [ZoneSettings.NameServer]
-    ) {
-        let standIns = settings.publishesHosts ? hosts.filter(\.isAnswering) : []
-        let servers = settings.nameServers.isEmpty ? standIns : settings.nameServers
-        self.settings = settings
-        reindexAddresses()
-        reverseZones = ReverseIndex(settings.reverse)
-        configuredApexes = Set(settings.forward + settings.reverse.map(\.apex))
-        catalog = nil
-        placeholders = [:]
-        zones = makeZones(servers: servers)
-        fixed = FixedRecords(
-            servers: servers, hosts: hosts, settings: settings, reverse: reverseZones,
-            apexes: Set(zones.keys))
-        let owners = Set(fixed.sets.keys.map(\.owner)).union(statics.owners)
-        for name in owners.union(statics.services.names) {
-            guard let apex = apex(of: name) else { continue }
-            for set in ownSets(at: name).values {
-                _ = zones[apex]?.replace(set.key, with: set)
-            }
-        }
-        findInnerZones()
-        if let listed = listZones() {
-            zones[listed.apex] = listed
-            catalog = listed.apex
-        }
-        fixedCounts = zones.mapValues(\.count)
-        touched = TouchedNames()
-        touched.names = Set(index.names).union(provisioned.owners)
-        touched.addresses = Set(index.addresses.map(\.address))
-        awardEverything()
-        for (key, set) in wantedSets() {
-            if let apex = apex(of: key.owner) {
-                _ = zones[apex]?.replace(key, with: set)
-            }
-        }
-        touched = TouchedNames()
-        guestChanges = GuestChanges()
-        evidentChanges = EvidentChanges()
-    }
-
-    private mutating func findInnerZones() {
-        zoneCuts = [:]
-        innerZones = [:]
-        for inner in zones.keys {
-            guard let outer = inner.parent.flatMap(apex) else { continue }
-            innerZones[outer, default: []].append(inner)
-        }
-        innerZones = innerZones.mapValues { $0.sorted() }
-    }
-
-    private func makeZones(servers: [ZoneSettings.NameServer]) -> [DomainName: Zone] {
-        configuredApexes.union(statics.zones.keys).reduce(into: [:]) { zones, apex in
-            let hostmaster = DomainName(label: "hostmaster".utf8, in: apex)
-            let authority = Zone.Authority(
-                primary: servers.first?.name ?? .serverPlaceholder(in: apex),
-                contact: settings.contact?.name(in: apex) ?? hostmaster ?? apex,
-                times: settings.times)
-            let own = isStaticZone(apex) ? statics.zones[apex] : nil
-            zones[apex] = Zone(
-                apex: apex, serial: serials[apex] ?? SerialNumber(0),
-                authority: own?.authority(usual: authority) ?? authority)
-        }
-    }
-
-    private mutating func changes(
-        since before: [DomainName: Zone], atSeconds seconds: UInt64
-    ) -> [ZoneChange] {
-        var changes: [ZoneChange] = []
-        for apex in Set(before.keys).union(zones.keys).sorted() {
-            guard let zone = zones[apex] else {
-                journals[apex] = nil
-                forgetSigned(apex)
-                changes.append(.removed(apex: apex))
-                continue
-            }
-            guard zone != before[apex] else { continue }
-            if isServedSigned(apex) {
-                changes.append(draft(apex, since: before[apex]))
-                continue
-            }
-            _ = advance(apex, atSeconds: seconds)
-            updateJournal(apex, since: before[apex])
-            review(apex, since: before[apex])
-            changes.append(.replaced(apex: apex, sets: zones[apex]?.allSets ?? []))
-        }
-        return changes
-    }
-
     /// One `.replaced` change for each zone, for loading the zones from scratch. The sets are
     /// unsorted, since the name server sorts them faster.
     package var replacements: [ZoneChange] {
         zones.values.sorted { $0.apex < $1.apex }.map { zone in
             let served = isServedSigned(zone.apex) ? signed[zone.apex]?.sets : nil
             return .replaced(
-                apex: zone.apex, sets: served.map { Array($0.values) } ?? zone.unsortedSets)
+                apex: zone.apex, sets: served.map { Array($0) } ?? zone.unsortedSets)
         }
     }
 }

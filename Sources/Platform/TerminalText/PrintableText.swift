@@ -3,10 +3,17 @@ extension String {
     /// The text with an escape such as `\u{1B}` for everything that is not a visible character or
     /// space.
     package var printable: String {
-        guard unicodeScalars.contains(where: { !$0.isPrintable }) else { return self }
+        guard !isPlainASCII, unicodeScalars.contains(where: { !$0.isPrintable }) else {
+            return self
+        }
         return unicodeScalars.map { $0.isPrintable ? String($0) : $0.escaped(asASCII: true) }
             .joined()
     }
+
+    /// The number of characters, as `count` has it. That is slow, and long tables are mostly ASCII.
+    var width: Int { isPlainASCII ? utf8.count : count }
+
+    private var isPlainASCII: Bool { utf8.allSatisfy { (0x20..<0x7F).contains($0) } }
 
     /// The text with unprintable characters escaped as in `printable`, but with line feeds kept.
     package var printableLines: String {

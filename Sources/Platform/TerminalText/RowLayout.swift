@@ -9,6 +9,7 @@ struct RowLayout {
 
     /// The lines of a row, without their ends.
     func lines(_ row: [String]) -> [String] {
+        if let line = plainLine(row) { return [line] }
         var offset = 0
         var cells: [(offset: Int, parts: [String])] = []
         for (column, cell) in row.enumerated() {
@@ -44,5 +45,26 @@ struct RowLayout {
         }
         while line.last == " " { line.removeLast() }
         return lines + [line]
+    }
+}
+
+extension RowLayout {
+    /// The row in one line; `nil` if a cell does not fit into its column, or the line is too long.
+    private func plainLine(_ row: [String]) -> String? {
+        var line: [UInt8] = []
+        var offset = 0
+        var end = 0
+        for case (let cell, let width?) in zip(row, widths) {
+            let count = cell.width
+            guard count <= width, count == 0 || offset + count <= room ?? .max else { return nil }
+            if count > 0 {
+                line += repeatElement(UInt8(ascii: " "), count: offset - end)
+                line += cell.utf8
+                end = offset + count
+            }
+            offset += width + ColumnFit.gap
+        }
+        while line.last == UInt8(ascii: " ") { line.removeLast() }
+        return offset == 0 ? nil : String(decoding: line, as: UTF8.self)
     }
 }

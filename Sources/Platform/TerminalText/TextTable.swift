@@ -66,8 +66,10 @@ package struct TextTable: Sendable {
     package func text(indentation: Int) -> String {
         let layout = TableLayout.current
         let shown = places(layout.columns)
-        let all = ([head] + rows).map { row in shown.map { row[$0] } }
-        let full = shown.indices.map { column in all.map { $0[column].count }.max() ?? 0 }
+        let all = ([head] + rows).map { row in
+            shown.elementsEqual(row.indices) ? row : shown.map { row[$0] }
+        }
+        let full = shown.indices.map { column in all.reduce(0) { max($0, $1[column].width) } }
         let kept = Set(shown.indices.filter { whole.contains(head[shown[$0]]) })
         // A sentence that is cut off tells a person nothing.
         let wraps = layout.isTerminal && layout.columns == nil ? Set(shown.indices) : kept
@@ -87,19 +89,26 @@ package struct TextTable: Sendable {
         }
         let rows = RowLayout(widths: widths, whole: wraps, room: layout.columns == nil ? room : nil)
         let margin = String(repeating: " ", count: indentation)
-        let lines =
-            all.flatMap(rows.lines)
-            + remarks(
+        var text = ""
+        func append(_ lines: [String]) {
+            for line in lines { text += margin + line + "\n" }
+        }
+        for row in all { append(rows.lines(row)) }
+        append(
+            remarks(
                 shown,
-                widths.indices.map { wraps.contains($0) && widths[$0] != nil ? .max : widths[$0] })
-        return lines.map { margin + $0 + "\n" }.joined()
+                widths.indices.map { wraps.contains($0) && widths[$0] != nil ? .max : widths[$0] }))
+        return text
     }
 
     /// The width below which a column is not narrowed: nobody can use a part of a single word.
     private static func floor(of cells: [String], isWhole: Bool) -> Int {
-        guard isWhole || !cells.dropFirst().contains(where: { $0.contains(" ") }) else { return 0 }
-        let words = cells.dropFirst().lazy.flatMap { $0.split(separator: " ") }
-        return max(cells[0].count, words.map(\.count).max() ?? 0)
+        guard isWhole || !cells.dropFirst().contains(where: { $0.utf8.contains(UInt8(ascii: " ")) })
+        else { return 0 }
+        return cells.dropFirst().reduce(cells[0].count) { floor, cell in
+            cell.width <= floor
+                ? floor : cell.split(separator: " ").reduce(floor) { max($0, $1.count) }
+        }
     }
 
     /// Lines below the table for what was left out or cut off.

@@ -7,6 +7,7 @@ import TerminalText
 /// `pipam enroll`
 struct Enroll: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "enroll",
         abstract: "Make this host a member of the cluster, or renew its certificate.",
         discussion: """
             Run it as root before the agent starts, and once a day. It does only what is due, and \

@@ -57,6 +57,7 @@ struct CommonOptions: ParsableArguments {
 /// `pipam run`
 struct Run: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "run",
         abstract: "Run the agent in the foreground.",
         discussion: """
             Reads guests from Proxmox, and answers DNS queries for their names. SIGTERM and \
@@ -84,6 +85,7 @@ struct Run: AsyncParsableCommand {
 /// `pipam output`
 struct Output: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "output",
         abstract: "Read all guests once, and print what would be published.")
 
     @OptionGroup var common: CommonOptions
@@ -105,6 +107,7 @@ struct Output: AsyncParsableCommand {
 /// `pipam check-config`
 struct CheckConfig: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "check-config",
         abstract: "Check the configuration.")
 
     @OptionGroup var common: CommonOptions
@@ -131,6 +134,7 @@ struct CheckConfig: AsyncParsableCommand {
 /// `pipam write-tags`
 struct WriteTags: ParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "write-tags",
         abstract: "Write address tags for the agent; systemd starts this.")
 
     func run() throws {
@@ -142,7 +146,9 @@ struct WriteTags: ParsableCommand {
 
 /// `pipam version`
 struct Version: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Print the version.")
+    static let configuration = CommandConfiguration(
+        commandName: "version",
+        abstract: "Print the version.")
 
     func run() async throws {
         try await failing { try StandardStreams.emit("pipam \(PipamVersion.text)\n") }

@@ -13,6 +13,7 @@ private let statuses = """
 /// `pipam reconcile`
 struct Reconcile: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "reconcile",
         abstract: "Compare all records at other servers, and correct them.",
         discussion: """
             Uses the agent if one runs. Nothing is written to a zone that you never approved: see \
@@ -53,6 +54,7 @@ struct Reconcile: AsyncParsableCommand {
 /// `pipam clean`
 struct Clean: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "clean",
         abstract: "Remove all of pipam's records from other servers, and pause writing to them.",
         discussion: """
             On a terminal it first lists what goes, and asks. It uses the agent if one runs. \
@@ -119,6 +121,7 @@ struct Clean: AsyncParsableCommand {
 /// `pipam health`
 struct Health: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "health",
         abstract: "Check the agent and its providers, for monitoring.",
         discussion: """
             The exit status is 0 without errors, 2 if pipamctl status lists one or no agent runs, \

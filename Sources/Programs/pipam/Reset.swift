@@ -6,6 +6,7 @@ import TerminalText
 /// `pipam reset`
 struct Reset: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "reset",
         abstract: "Put this host's state aside, and let it join under a new identity.",
         discussion: """
             Run it as root. It says what it will do, asks, and restarts the agent. The old state \

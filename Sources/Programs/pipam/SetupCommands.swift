@@ -13,6 +13,7 @@ import ZonePublishing
 /// `pipam setup`
 struct Setup: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "setup",
         abstract: "Prepare another server, such as NetBox.",
         subcommands: [SetupNetBox.self])
 }
@@ -20,6 +21,7 @@ struct Setup: AsyncParsableCommand {
 /// `pipam try-provider`
 struct TryProvider: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "try-provider",
         abstract: "Try a provider's settings; pipamctl provider starts this.")
 
     /// Enough for two configuration files as JSON.

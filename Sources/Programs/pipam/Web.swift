@@ -5,6 +5,7 @@ import PipamAgent
 /// `pipam web`
 struct Web: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "web",
         abstract: "Serve the page, as pipam-web.service does.",
         subcommands: [Prepare.self, Serve.self])
 
@@ -17,6 +18,7 @@ struct Web: AsyncParsableCommand {
     /// `pipam web prepare`
     struct Prepare: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "prepare",
             abstract: "Write the server's settings and certificate; run it as root.",
             discussion: "The exit status is 2 if [web] is not enabled.")
 
@@ -51,6 +53,7 @@ struct Web: AsyncParsableCommand {
     /// `pipam web serve`
     struct Serve: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "serve",
             abstract: "Serve the page in the foreground.",
             discussion: "It uses a newly prepared certificate without a restart.")
 

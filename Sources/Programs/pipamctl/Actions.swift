@@ -6,6 +6,7 @@ import TerminalText
 /// `pipamctl plan`
 struct Plan: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "plan",
         abstract: "Show and approve changes at providers, such as PowerDNS or NetBox.",
         subcommands: [Show.self, Apply.self])
 
@@ -21,6 +22,7 @@ struct Plan: AsyncParsableCommand {
     /// `pipamctl plan show`
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "show",
             abstract: "Show what would change at the providers, and conflicts.",
             discussion: """
                 The plan includes what the brake holds back. pipam's own name server is listed as \
@@ -42,6 +44,7 @@ struct Plan: AsyncParsableCommand {
     /// `pipamctl plan apply`
     struct Apply: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "apply",
             abstract: "Approve the plans and carry them out.",
             discussion: """
                 Nothing is written to a zone before its first plan is approved. If a provider does \
@@ -72,6 +75,7 @@ struct Plan: AsyncParsableCommand {
 /// `pipamctl adopt`
 struct Adopt: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "adopt",
         abstract: "Take over records at a provider that were made by hand and match pipam's.",
         discussion: """
             Records that differ are left alone and listed. Exits with 2 if there are any, or if a \
@@ -103,6 +107,7 @@ struct Adopt: AsyncParsableCommand {
 /// `pipamctl collect`
 struct Collect: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "collect",
         abstract: "Poll Proxmox for all guests now, and wait for the result.",
         discussion: """
             It also asks guest agents for their addresses, waits up to five seconds for them, and \
@@ -120,11 +125,13 @@ struct Collect: AsyncParsableCommand {
 /// `pipamctl publish`
 struct Publish: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "publish",
         abstract: "Pause or resume writing to providers.", subcommands: [Pause.self, Resume.self])
 
     /// `pipamctl publish pause`
     struct Pause: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "pause",
             abstract: "Stop writing to providers until publish resume.",
             discussion: "The agent keeps reading guests and answering DNS queries.")
 
@@ -137,7 +144,9 @@ struct Publish: AsyncParsableCommand {
 
     /// `pipamctl publish resume`
     struct Resume: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Write to providers again.")
+        static let configuration = CommandConfiguration(
+            commandName: "resume",
+            abstract: "Write to providers again.")
 
         @OptionGroup var common: CommonOptions
 
@@ -150,6 +159,7 @@ struct Publish: AsyncParsableCommand {
 /// `pipamctl events`
 struct Events: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "events",
         abstract: "Show what happened in the agent, oldest first.",
         discussion: """
             Events are commands that changed the state, plans, writes and problems. The agent \

@@ -6,6 +6,7 @@ import TerminalText
 /// `pipamctl address`
 struct Address: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "address",
         abstract: "Reserve, claim and import addresses, and show who holds which.",
         discussion: """
             Exits with 3 if the cluster did not answer in time. It is safe to try again: the same \
@@ -38,6 +39,7 @@ struct Address: AsyncParsableCommand {
     /// `pipamctl address claim`
     struct Claim: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "claim",
             abstract: "Claim an address, or show the one that the key holds.",
             discussion: """
                 A key holds one address per network, so claiming again with the same key returns \
@@ -241,6 +243,7 @@ struct Address: AsyncParsableCommand {
     /// `pipamctl address confirm`
     struct Confirm: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "confirm",
             abstract: "Confirm a claim, so that it does not expire.")
 
         @OptionGroup var common: CommonOptions
@@ -254,6 +257,7 @@ struct Address: AsyncParsableCommand {
     /// `pipamctl address release`
     struct Release: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "release",
             abstract: "Release a claim, and free its address.")
 
         @OptionGroup var common: CommonOptions
@@ -301,6 +305,7 @@ extension AddressBounds: ExpressibleByArgument {
 /// `pipamctl provisioned`
 struct Provisioned: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "provisioned",
         abstract: "List the records and addresses that Foreman's hosts were given.",
         discussion:
             "With --json it also reports the requests that this host's Smart Proxy received.")

@@ -6,6 +6,7 @@ extension Cluster {
     /// `pipamctl cluster leave`
     struct Leave: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "leave",
             abstract: "Remove this host from the cluster, after handing over leadership.",
             discussion: """
                 Afterwards, pipam reset lets the host join again, and pipam reset --alone gives it \
@@ -25,6 +26,7 @@ extension Cluster {
     /// `pipamctl cluster remove`
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "remove",
             abstract: "Remove a member that will not come back.",
             discussion: "The host cannot join again as the same node.")
 
@@ -44,6 +46,7 @@ extension Cluster {
     /// `pipamctl cluster replace`
     struct Replace: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "replace",
             abstract: "Let a reinstalled host take the place of the member whose name it has.",
             discussion: """
                 If the host does not ask to join within 20 seconds, the command fails, but the \
@@ -65,6 +68,7 @@ extension Cluster {
     /// `pipamctl cluster transfer`
     struct Transfer: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "transfer",
             abstract: "Hand leadership to another voter.")
 
         @OptionGroup var common: CommonOptions
@@ -82,6 +86,7 @@ extension Cluster {
     /// `pipamctl cluster recover`
     struct Recover: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "recover",
             abstract: "Continue with this node alone after the majority is lost for good.",
             discussion: ClusterRecoverAnswer.explanation.replacing("\n", with: " ")
                 + """

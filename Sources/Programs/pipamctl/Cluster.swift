@@ -6,6 +6,7 @@ import Installer
 /// `pipamctl cluster`
 struct Cluster: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "cluster",
         abstract: "Show and change who belongs to the cluster.",
         subcommands: [
             Status.self, Members.self, Token.self, Join.self, Leave.self, Remove.self,
@@ -15,6 +16,7 @@ struct Cluster: AsyncParsableCommand {
     /// `pipamctl cluster status`
     struct Status: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "status",
             abstract: "Show the cluster's status as this node sees it.",
             discussion: """
                 It shows the leader, the log's size and how far it is committed and applied, \
@@ -37,6 +39,7 @@ struct Cluster: AsyncParsableCommand {
     /// `pipamctl cluster members`
     struct Members: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "members",
             abstract: "List the members and the hosts that are joining.",
             discussion: """
                 Only the leader knows how far each member lags. Without a leader, --stale shows \
@@ -57,6 +60,7 @@ struct Cluster: AsyncParsableCommand {
     /// `pipamctl cluster token`
     struct Token: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "token",
             abstract: "Make a token that lets one host join, once.",
             discussion: """
                 The token is on the first line of the output. It is a secret, and cannot be shown \
@@ -97,6 +101,7 @@ struct Cluster: AsyncParsableCommand {
     /// `pipamctl cluster join`
     struct Join: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "join",
             abstract: "Join this host to a cluster, with a token from one of its members.",
             discussion: """
                 Proxmox VE hosts join by themselves, and need no token.

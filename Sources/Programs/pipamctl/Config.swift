@@ -5,6 +5,7 @@ import ControlText
 /// `pipamctl config`
 struct Config: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "config",
         abstract:
             "Compare this host's configuration file with the cluster's settings, and apply it.",
         subcommands: [Diff.self, Apply.self, Withdraw.self])
@@ -12,6 +13,7 @@ struct Config: AsyncParsableCommand {
     /// `pipamctl config diff`
     struct Diff: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "diff",
             abstract: "Show where this host's file and the cluster's settings differ.",
             discussion: "Only settings that the cluster shares are compared; secrets never are.")
 
@@ -29,6 +31,7 @@ struct Config: AsyncParsableCommand {
     /// `pipamctl config apply`
     struct Apply: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "apply",
             abstract: "Apply this host's file to the cluster's settings.",
             discussion: """
                 If the hosts share a settings file, or there is only one host, the leader does \
@@ -52,6 +55,7 @@ struct Config: AsyncParsableCommand {
     /// `pipamctl config withdraw`
     struct Withdraw: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "withdraw",
             abstract: "Discard a change of settings that waits for plan apply.")
 
         @OptionGroup var common: CommonOptions

@@ -59,6 +59,7 @@ extension EditAnswer {
 /// `pipamctl undo`
 struct Undo: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "undo",
         abstract: "Undo your last change, or one that pipamctl history lists.",
         discussion: """
             It undoes changes to guests, address entries, records, zones, networks, mutes, watched \

@@ -6,6 +6,7 @@ extension Guest {
     /// `pipamctl guest hide`
     struct Hide: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "hide",
             abstract: "Stop publishing a guest: remove its names and addresses from all zones.",
             discussion: """
                 They are removed at providers too. The guest stays hidden when it stops or \
@@ -31,6 +32,7 @@ extension Guest {
     /// `pipamctl guest unhide`
     struct Unhide: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "unhide",
             abstract: "Publish a hidden guest again.")
 
         @OptionGroup var common: CommonOptions

@@ -108,6 +108,7 @@ extension Guest {
     /// `pipamctl guest forget`
     struct Forget: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "forget",
             abstract:
                 """
                 Forget guests that are still missing after a restore, with their names and claims.

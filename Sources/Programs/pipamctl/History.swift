@@ -7,6 +7,7 @@ import TerminalText
 /// `pipamctl history`
 struct History: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "history",
         abstract: "Show who changed what, when, on which host and why, oldest first.",
         discussion: """
             Each change has its old and new value. The user who logged in is named even after \

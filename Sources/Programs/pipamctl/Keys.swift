@@ -15,6 +15,7 @@ struct Keys: AsyncParsableCommand {
     /// `pipamctl key list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the keys with their permissions and their last successful update.")
 
         @OptionGroup var common: CommonOptions
@@ -28,6 +29,7 @@ struct Keys: AsyncParsableCommand {
     /// `pipamctl key add`
     struct Add: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "add",
             abstract: "Create a TSIG key, and print its client's settings with the secret.",
             discussion: """
                 The key is for dynamic updates (RFC 2136), and --for is required. By default it \
@@ -103,7 +105,9 @@ struct Keys: AsyncParsableCommand {
 
     /// `pipamctl key remove`
     struct Remove: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Remove a key with its records.")
+        static let configuration = CommandConfiguration(
+            commandName: "remove",
+            abstract: "Remove a key with its records.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var trial: DryRunOption

@@ -5,6 +5,7 @@ extension Guest {
     /// `pipamctl guest list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the guests with their published names and addresses.",
             discussion: "If something is not published, the list says why.")
 
@@ -25,7 +26,9 @@ extension Guest {
 extension Address {
     /// `pipamctl address list`
     struct List: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "List who holds which address.")
+        static let configuration = CommandConfiguration(
+            commandName: "list",
+            abstract: "List who holds which address.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions
@@ -58,6 +61,7 @@ extension Record {
     /// `pipamctl record list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List records with their state at the providers.",
             discussion: """
                 The owner of a record is a guest's VMID, static for your own records, provisioned \

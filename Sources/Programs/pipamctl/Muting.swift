@@ -5,6 +5,7 @@ import ControlText
 /// `pipamctl problem`
 struct Problem: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "problem",
         abstract: "List problems, and mute those that you accept.",
         subcommands: [List.self, Mute.self, Unmute.self])
 
@@ -26,6 +27,7 @@ struct Problem: AsyncParsableCommand {
     /// `pipamctl problem list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the problems with all their remedies, and how to mute each.")
 
         @OptionGroup var common: CommonOptions
@@ -39,6 +41,7 @@ struct Problem: AsyncParsableCommand {
     /// `pipamctl problem mute`
     struct Mute: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "mute",
             abstract: "Accept a problem, so that it is neither sent nor listed as to do.",
             discussion: """
                 Without a subject it mutes those that have the problem now; a further one shows \
@@ -58,6 +61,7 @@ struct Problem: AsyncParsableCommand {
     /// `pipamctl problem unmute`
     struct Unmute: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "unmute",
             abstract: "Show and send a muted problem again.",
             discussion: "Without a subject it ends all mutes of the code.")
 

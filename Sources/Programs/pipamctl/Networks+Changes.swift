@@ -137,6 +137,7 @@ extension Networks {
     /// `pipamctl network add`
     struct Add: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "add",
             abstract: "Declare a network, and the domain of its guests' names.",
             discussion: """
                 To change a network that network list shows, use network set.
@@ -197,6 +198,7 @@ extension Networks {
     /// `pipamctl network remove`
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "remove",
             abstract: "Remove what network add and network set have said of a network.",
             discussion: """
                 If guests would lose names, it lists them and exits with 2, and the change waits \

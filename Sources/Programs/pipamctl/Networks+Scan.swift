@@ -7,6 +7,7 @@ extension Networks {
     /// `pipamctl network scan`
     struct Scan: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "scan",
             abstract: "Scan a network with ARP, and record the devices that answer.",
             discussion: """
                 A host that has an address in the network sends about 100 ARP requests a second. \

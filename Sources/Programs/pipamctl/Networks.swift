@@ -12,6 +12,7 @@ struct Networks: AsyncParsableCommand {
     /// `pipamctl network list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract:
                 "List the networks, declared or discovered, with their used and free addresses.")
 
@@ -29,6 +30,7 @@ struct Networks: AsyncParsableCommand {
     /// `pipamctl network show`
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "show",
             abstract: "Show every address of a network with its holder, and the gaps.",
             discussion: """
                 Conflicts come first, and each gap is one row. A gap may hide a silent device; \
@@ -65,6 +67,7 @@ struct Networks: AsyncParsableCommand {
 /// `pipamctl search`
 struct Search: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "search",
         abstract: "Find guests, hosts, addresses, networks and records, published or not.",
         discussion: "Whatever has the exact name or address comes first.")
 

@@ -4,11 +4,13 @@ import Control
 /// `pipamctl notify`
 struct Notify: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "notify",
         abstract: "Test notifications; pipamctl setup --notify turns them on.",
         subcommands: [Test.self])
 
     struct Test: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "test",
             abstract: "Send a test mail to root, which Proxmox passes to its notification targets.",
             discussion: "The agent of this host sends it, also while notifications are off.")
 

@@ -115,6 +115,7 @@ struct Pipamctl: AsyncParsableCommand {
 /// `pipamctl status`
 struct Status: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "status",
         abstract: "Show what needs your attention.",
         discussion: """
             It shows how many running guests have a name, and each problem with its best remedy. \
@@ -143,6 +144,7 @@ struct Status: AsyncParsableCommand {
 /// `pipamctl guest`
 struct Guest: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "guest",
         abstract: "Show guests, name them, and hide them.",
         subcommands: [
             List.self, Show.self, SetOverrides.self, UnsetOverrides.self, Hide.self, Unhide.self,
@@ -152,6 +154,7 @@ struct Guest: AsyncParsableCommand {
     /// `pipamctl guest show`
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "show",
             abstract: "Show one guest's names and addresses, and why each is published or not.",
             discussion: "Each name and address is shown with its source and age.")
 
@@ -170,6 +173,7 @@ struct Guest: AsyncParsableCommand {
 /// `pipamctl zone`
 struct Zone: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "zone",
         abstract: "Show zones, and add your own.",
         subcommands: [
             List.self, Show.self, Export.self, Import.self, Add.self, Remove.self, Undo.self,
@@ -179,6 +183,7 @@ struct Zone: AsyncParsableCommand {
     /// `pipamctl zone list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the zones that pipam serves.")
 
         @OptionGroup var common: CommonOptions
@@ -195,6 +200,7 @@ struct Zone: AsyncParsableCommand {
     /// `pipamctl zone show`
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "show",
             abstract: "Show one zone with all its records.")
 
         @OptionGroup var common: CommonOptions
@@ -228,6 +234,7 @@ extension Zone {
     /// `pipamctl zone export`
     struct Export: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "export",
             abstract: "Print a zone as a file (RFC 1035), which zone import reads.",
             discussion: "The output is a zone file even with --json.")
 
@@ -246,6 +253,7 @@ extension Zone {
 /// `pipamctl record`
 struct Record: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "record",
         abstract: "Show records, and add your own.",
         subcommands: [List.self, Add.self, Change.self, Remove.self])
 }
@@ -253,6 +261,7 @@ struct Record: AsyncParsableCommand {
 /// `pipamctl conflicts`
 struct Conflicts: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "conflicts",
         abstract: "List conflicts at providers, and addresses that are in conflict.",
         discussion: """
             Only conflicts at providers count for --exit-code. In a pipe, the addresses go to \

@@ -55,6 +55,7 @@ extension Provider {
     /// `pipamctl provider add`
     struct Add: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "add",
             abstract: "Connect a provider, or change its address or secret.",
             discussion: """
                 Run it as root on one host, after pipamctl setup. It asks for the secret, tries \

@@ -27,12 +27,14 @@ struct ProviderOptions: ParsableArguments {
 /// `pipamctl provider`
 struct Provider: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "provider",
         abstract: "Connect, list and remove providers, such as PowerDNS or NetBox.",
         subcommands: [Add.self, List.self, Remove.self])
 
     /// `pipamctl provider list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "Show each provider's state, and which hosts cannot reach it.",
             discussion: """
                 Only the leader writes to providers, but any host may become the leader. So every \
@@ -55,6 +57,7 @@ struct Provider: AsyncParsableCommand {
     /// `pipamctl provider remove`
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "remove",
             abstract: "Stop writing to a provider, and delete or keep pipam's records there.",
             discussion: """
                 Run it as root. It asks whether the records go or stay, shows all changes, and \

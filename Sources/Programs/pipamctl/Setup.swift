@@ -7,6 +7,7 @@ import ProviderDescriptors
 /// `pipamctl setup`
 struct Setup: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "setup",
         abstract: "Set pipam up: access to Proxmox, domain and networks.",
         discussion: """
             Run it as root on one host; the agent need not be running. It asks for the domain, the \

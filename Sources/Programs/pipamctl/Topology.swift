@@ -5,6 +5,7 @@ import ControlText
 /// `pipamctl topology`
 struct Topology: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "topology",
         abstract: "Show bridges, VLANs and uplinks with the guests on them.",
         discussion: """
             It shows the network as it is running on the hosts. Differences from the configuration \

@@ -6,6 +6,7 @@ import TerminalText
 /// `pipamctl web`
 struct Web: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "web",
         abstract: "Print a login link to this host's web page, valid once within ten minutes.",
         discussion: """
             If you are logged in to Proxmox on this host, you need no link. Through ssh -L, \

@@ -10,6 +10,7 @@ package enum GuestAPI {
         .get("/v1/guests", reading: .stale, remote: .readOnly), defaults: .init(),
         fields: [
             Field("name", \.name, .lookup(255)), Field("address_tags", \.showsAddressTags, .flag),
+            Field("limit", \.limit, .number(1...1_000_000)),
         ] + GuestQuery.filterFields)
 
     /// Get one guest with all its names and addresses.
@@ -218,6 +219,8 @@ package struct GuestQuery: FilteredQuery {
     package var name: String?
     /// Also list the address tags that each guest would get.
     package var showsAddressTags = false
+    /// Only so many guests, those with the lowest VMIDs.
+    package var limit: Int?
     package var filter = ListFilter()
 
     package init(name: String? = nil) { self.name = name }

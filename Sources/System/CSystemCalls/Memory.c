@@ -6,6 +6,7 @@
 #include <malloc.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -26,6 +27,11 @@ int pipam_memory_file(const void *octets, long count)
         return file;
     close(file);
     return -1;
+}
+
+const void *pipam_find(const void *octets, long count, const void *wanted, long wanted_count)
+{
+    return memmem(octets, (size_t)count, wanted, (size_t)wanted_count);
 }
 
 /* The loader changed the object's code, so that it differs from the file. */

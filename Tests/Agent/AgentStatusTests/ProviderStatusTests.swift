@@ -58,7 +58,7 @@ import Testing
         let plan = try plan(wanted: ["a", "b"])
         status.record(try report(plan, isApproved: false), for: write, atSeconds: 5)
         #expect(status.open[try key("a")]?.cause == .unapproved)
-        #expect(status.open.count == 2)
+        #expect(status.open.entries.count == 2)
         #expect(status.zones[zone]?.isApproved == false)
         #expect(status.lastSuccessSeconds == 5)
         status.record(
@@ -66,7 +66,7 @@ import Testing
                 $0.written = 2
                 $0.growth = 2
             }, for: PublishingRequest(.approve(isForced: false)), atSeconds: 6)
-        #expect(status.open.isEmpty)
+        #expect(status.open.entries.isEmpty)
         #expect(status.zones[zone]?.entries == 2)
         #expect(status.written == 2)
     }
@@ -94,7 +94,7 @@ import Testing
         status.record(
             try report(try plan(wanted: ["a", "b"], settled: ["a", "b"])), for: write,
             atSeconds: 6)
-        #expect(status.open.isEmpty)
+        #expect(status.open.entries.isEmpty)
         #expect(status.zones[zone]?.entries == 2)
     }
 
@@ -110,8 +110,8 @@ import Testing
         let labels = (0..<6).map { "g\($0)" }
         let plan = try plan(wanted: ["a"], settled: ["a"], gone: labels)
         status.record(try report(plan), for: write, atSeconds: 5)
-        #expect(status.open.values.allSatisfy { $0.cause == .held })
-        #expect(status.open.count == 6)
+        #expect(status.open.entries.values.allSatisfy { $0.cause == .held })
+        #expect(status.open.entries.count == 6)
         #expect(status.zones[zone]?.brake == .tooMany(asked: 6, entries: 7, allowed: 5))
     }
 
@@ -125,7 +125,7 @@ import Testing
         status.record(
             try report(try plan(wanted: ["a"], settled: ["a"])),
             for: PublishingRequest(.write, .pending), atSeconds: 6)
-        #expect(status.open.isEmpty)
+        #expect(status.open.entries.isEmpty)
     }
 
     /// A new leader writes what is owed before it has read any zone as a whole.
@@ -170,13 +170,13 @@ import Testing
         }
         let written = try report(plan) { $0.written = 2 }
         status.record(written, for: PublishingRequest(.write, zone: zone), atSeconds: 6)
-        #expect(status.open.isEmpty)
+        #expect(status.open.entries.isEmpty)
     }
 
     @Test mutating func whatIsWrittenIsNoDrift() throws {
         let drifted = try report(try plan(wanted: ["a"])) { $0.drifted = [try key("a")] }
         status.record(drifted, for: write, atSeconds: 5)
-        #expect(status.open.isEmpty)
+        #expect(status.open.entries.isEmpty)
     }
 
     // MARK: Failures
@@ -189,7 +189,7 @@ import Testing
         status.record(failed, for: show, atSeconds: 6)
         #expect(status.failure?.reason == "down")
         #expect(status.lastSuccessSeconds == 5)
-        #expect(status.zones[zone] != nil && status.open.count == 1)
+        #expect(status.zones[zone] != nil && status.open.entries.count == 1)
         status.record(try report(try plan(wanted: [])), for: show, atSeconds: 7)
         #expect(status.failure == nil && status.lastSuccessSeconds == 7)
     }
@@ -237,7 +237,7 @@ import Testing
         other.checked = [try key("a")]
         status.record(
             other, for: PublishingRequest(.show, zone: "10.in-addr.arpa."), atSeconds: 6)
-        #expect(status.open.count == 1 && status.zones.count == 2)
+        #expect(status.open.entries.count == 1 && status.zones.count == 2)
     }
 
     // MARK: Other intents

@@ -88,7 +88,7 @@ import Zones
         // The outer zone is removed, and the inner one keeps all that it had.
         try test.apply(.removeZone(ZoneRemoval(outer, withRecords: true)))
         #expect(try content(inner) == Set(innerFile()))
-        #expect(try Set(test.state.zones.statics.sets.values) == Set(innerFile()))
+        #expect(try Set(test.state.zones.statics.sets) == Set(innerFile()))
     }
 
     /// A provider has the inner zone's address, and must get that of the outer zone.

@@ -284,7 +284,7 @@ import Zones
         #expect(draft.changed.count == 10)
         _ = try publish(try publication())
         let signed = try #require(cluster.state.zones.signed[apex])
-        #expect(signed.sets.values.count { $0.ttlSeconds == 77 } == 10)
+        #expect(signed.sets.count { $0.ttlSeconds == 77 } == 10)
         #expect(signed.open.isEmpty)
     }
 

@@ -67,7 +67,8 @@ private struct Comparison {
             // What the last command did. The next one sets each before it reads it.
             "claimStore.lastExpired", "lastSteps", "deviceStore.devices.changes",
             "deviceStore.behindGuests.changes",
-            "zones.origins", "zones.lastTouchedCount", "zones.index.visitCount",
+            "staticIndex.latestNote", "zones.origins", "zones.lastTouchedCount",
+            "zones.index.visitCount",
             // Where to look for addresses; one that has none any more does no harm.
             "zones.index.routingDomains",
             // Of a refusal only the reason is kept. The snapshots' bytes compare the rest.

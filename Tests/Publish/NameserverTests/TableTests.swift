@@ -85,7 +85,7 @@ import Zones
             [250] + octets(UInt16(index)) + Array(repeating: 97, count: 248)
         }
         let most = RecordSet(
-            owner: name("t.example.com."), type: .txt, ttlSeconds: 1, data: texts[..<248])
+            owner: name("t.example.com."), type: .txt, ttlSeconds: 1, data: Array(texts[..<248]))
         let store = try exampleStore()
         try store.publish([update([most])])
         let answer = try TestServer(store).ask("t.example.com", .txt, over: .tcp)

@@ -12,15 +12,19 @@ struct EndingProblems {
         let hasEndedPrefix = state.links.values.flatMap(\.prefixes.values).joined().contains {
             $0.status.isGivenUp
         }
-        return state.guests.values.filter {
+        let validator = HeardAddressValidator(state)
+        return (hasEndedPrefix ? Array(state.guests.values) : state.unusualGuests).filter {
             $0.goneAtSeconds == nil && (hasEndedPrefix || $0.guest.stoppedAtSeconds != nil)
         }
-        .compactMap { notice(about: $0.guest) }.sorted().limitedByCode(state.mutes)
+        .compactMap { notice(about: $0.guest, validator) }.sorted().limitedByCode(state.mutes)
     }
 
     /// The notice about one guest; `nil` if nothing speaks against its addresses.
     func notice(about guest: Guest) -> Problem? {
-        let validator = HeardAddressValidator(state)
+        notice(about: guest, HeardAddressValidator(state))
+    }
+
+    private func notice(about guest: Guest, _ validator: HeardAddressValidator) -> Problem? {
         for nic in guest.interfaces {
             for address in nic.addresses.map(\.address.address) {
                 let isEnded =

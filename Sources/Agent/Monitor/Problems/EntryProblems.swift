@@ -12,7 +12,7 @@ struct EntryProblems {
     private var zones: ZoneSet { state.zones }
 
     var notices: [Problem] {
-        let outside = zones.statics.owners.filter { !zones.holds($0) }.sorted()
+        let outside = state.zones.staticOwnersOutsideZones.sorted()
         let mutes = state.mutes
         var notices = mutes.bounded(moves, .entryMoved, \.value) { "\($0.key)" }
         notices += mutes.bounded(splits, .entrySplit, \.value) { "\($0.key)" }
@@ -57,7 +57,9 @@ struct EntryProblems {
     /// sorted.
     private var splits: [(key: ScopedAddress, value: Problem)] {
         var notices: [ScopedAddress: Problem] = [:]
-        for (key, set) in zones.statics.sets where key.type == .ptr && zones.holds(key.owner) {
+        let zones = zones
+        for set in zones.statics.pointersInDoubt where zones.holds(set.key.owner) {
+            let key = set.key
             guard let address = IPAddress(reverseName: key.owner),
                 let name = set.data.compactMap({ DomainName(wire: $0) })
                     .first(where: { zones.addresses(behind: $0)?.contains(address) == false })

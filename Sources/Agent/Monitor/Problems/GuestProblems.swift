@@ -27,17 +27,19 @@ struct NamelessGuests: Sendable {
         var ofNamed: [Problem] = []
         var unmapped = UnmappedNetworks()
         var validator = HeardAddressValidator(state)
-        for (id, entry) in state.guests
+        count.running = state.guestIndex.runningCount
+        count.named = count.running
+        for entry in state.guestsThatMayLackRecords
         where entry.guest.runState == .running && entry.goneAtSeconds == nil {
-            count.running += 1
+            let id = entry.guest.id
             guard let nameless = state.missingName(of: id, &validator) else {
-                count.named += 1
                 if let network = MissingIPv4(of: id, in: state)?.network {
                     unmapped.add(id, in: network)
                 }
                 ofNamed += [Problem(named: entry.guest, in: state, &validator)].compactMap(\.self)
                 continue
             }
+            count.named -= 1
             if let network = nameless.network {
                 unmapped.add(id, in: network)
             } else {

@@ -17,11 +17,11 @@ struct HearingProblems {
 
     /// Whether time alone may change a notice.
     var isUnsettled: Bool {
-        state.guests.values.contains { entry in
+        let validator = HeardAddressValidator(state)
+        return state.unusualGuests.contains { entry in
             entry.guest.interfaces.contains { nic in
                 nic.addresses(of: .ipv4).isEmpty
-                    && HeardAddressValidator(state).replyOnlyAddresses(on: nic).contains(
-                        where: isFresh)
+                    && validator.replyOnlyAddresses(on: nic).contains(where: isFresh)
             }
         }
     }
@@ -29,7 +29,7 @@ struct HearingProblems {
     /// The notices about all running guests, limited in number for each kind.
     var notices: [Problem] {
         var validator = HeardAddressValidator(state)
-        let heard = state.guests.values.filter { entry in
+        let heard = state.unusualGuests.filter { entry in
             entry.guest.runState == .running && entry.goneAtSeconds == nil
                 && entry.guest.interfaces.contains {
                     !$0.heard.isEmpty || !$0.silent.isEmpty || $0.lacksDHCPAnswer

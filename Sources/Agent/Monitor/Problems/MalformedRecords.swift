@@ -23,7 +23,7 @@ struct MalformedRecords {
     var notices: [Problem] {
         let zones = state.zones
         var all: [Found] = []
-        for set in zones.statics.sets.values { all += found(in: set) }
+        for set in zones.statics.setsBesidesAddresses { all += found(in: set) }
         for (outer, sets) in zones.statics.cuts {
             for set in sets.values { all += found(in: set, outer: outer) }
         }

@@ -12,7 +12,7 @@ extension ReplicatedState {
     func networkProblems(
         hasAPI: Bool, settledSeconds: UInt64
     ) -> (problems: [Problem], isUnsettled: Bool) {
-        let drifts = guests.values.filter { $0.goneAtSeconds == nil }.flatMap { entry in
+        let drifts = guestsThatMayDrift.filter { $0.goneAtSeconds == nil }.flatMap { entry in
             entry.guest.networkDrift(on: links[entry.guest.node]).map { (entry, $0) }
         }
         let settled = drifts.filter { $0.0.derivedAtSeconds <= settledSeconds }
@@ -30,7 +30,7 @@ extension ReplicatedState {
     /// Advises to make a token for Proxmox's API where the addresses of virtual machines are
     /// unknown: only their guest agents know them. Empty if a token would not help.
     private var tokenAdvice: [Problem] {
-        let silent = guests.values.filter { entry in
+        let silent = unusualGuests.filter { entry in
             entry.goneAtSeconds == nil && entry.guest.kind == .qemu
                 && entry.guest.runState == .running && !entry.guest.interfaces.isEmpty
                 && entry.guest.interfaces.allSatisfy(\.addresses.isEmpty)
@@ -59,7 +59,7 @@ extension ReplicatedState {
 
     /// Notices about guests of a restored backup that Proxmox does not have yet.
     private var missingProblems: [Problem] {
-        let missing = guests.values.filter(\.isMissing)
+        let missing = unusualGuests.filter(\.isMissing)
         guard let end = missing.compactMap(\.awaitedUntilSeconds).min() else { return [] }
         return mutes.split(missing.map(\.guest.id).sorted(), .guestsNotBack).map { ids in
             .guestsNotBack(ids, labels: label(of: ids), untilSeconds: end)

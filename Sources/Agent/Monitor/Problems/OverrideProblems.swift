@@ -7,7 +7,7 @@ extension ReplicatedState {
     /// A notice for each running guest that is found with another address than the operator has
     /// set.
     var contradictions: [Problem] {
-        let entries = guests.values.filter {
+        let entries = unusualGuests.filter {
             !$0.guest.overrides.addresses.isEmpty && $0.goneAtSeconds == nil
                 && $0.guest.runState == .running && $0.hiding == nil
         }
@@ -41,7 +41,7 @@ extension ReplicatedState {
     /// A notice for each running guest whose alias is taken by another guest or a record. An edit
     /// cannot refuse such a clash while one of two guests has no address, and so no domain.
     var takenAliases: [Problem] {
-        guests.values.filter {
+        unusualGuests.filter {
             !$0.guest.overrides.aliases.isEmpty && $0.guest.runState == .running
                 && $0.goneAtSeconds == nil && hasName($0.guest.id)
         }
@@ -71,7 +71,8 @@ extension ReplicatedState {
     /// A notice for each guest whose aliases went out of DNS when another guest took its name,
     /// unless the operator gave the name away.
     var lostAliases: [Problem] {
-        let ids = guests.filter { !$1.guest.overrides.aliases.isEmpty && !hasName($0) }.keys
+        let ids = unusualGuests.map(\.guest).filter { !$0.overrides.aliases.isEmpty }.map(\.id)
+            .filter { !hasName($0) }
         let displaced = ids.sorted().compactMap { id -> Problem? in
             for finding in publicationStatus(of: id)?.findings ?? [] {
                 guard case .nameHeld(let name, let heir) = finding.reason, heir != id,

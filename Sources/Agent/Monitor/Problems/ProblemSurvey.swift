@@ -10,6 +10,7 @@ import NodeEnrolment
 import Planning
 package import Problems
 import StateStorage
+import Synchronization
 import Threads
 package import ZonePublishing
 
@@ -39,6 +40,12 @@ package struct ProblemSurvey: Sendable {
     let comparison: ComparisonResults
     let clusterCheck: ClusterCheck
     private let hints: DeviceHints
+    private let memory = Memory()
+
+    /// What all copies of the survey remember.
+    private final class Memory: Sendable {
+        let lastView = Mutex<StateView?>(nil)
+    }
 
     var store: ControlStore { peers.store }
     var cluster: ClusterRuntime? { peers.cluster }
@@ -122,11 +129,8 @@ package struct ProblemSurvey: Sendable {
         }
         guard let report = outcome, report.failure?.kind != .cancelled else { return nil }
         if await isLeading {
-            let now = store.clock()
-            parts.update {
-                $0.providers[report.provider]?
-                    .record(report, for: PublishingRequest(.show, .pending), atSeconds: now)
-            }
+            parts.recordProvider(
+                report, for: PublishingRequest(.show, .pending), atSeconds: store.clock())
             // So that the provider's loop sees when the failure is over.
             if report.failure != nil { reconcilers.wake() }
         }
@@ -277,8 +281,12 @@ package struct ProblemSurvey: Sendable {
         if seconds > 0 {
             seconds = await offset(isCurrent: store.stateStore.isCurrent(within: .seconds(1)))
         }
-        return await store.read { [seconds] in StateView($0, parts.providers, clockOffset: seconds)
+        let last = memory.lastView.withLock { $0 }
+        let view = await store.read { [seconds] in
+            StateView($0, parts.providers, clockOffset: seconds, after: last)
         }
+        memory.lastView.withLock { $0 = view }
+        return view
     }
 }
 

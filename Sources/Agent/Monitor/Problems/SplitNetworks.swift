@@ -12,11 +12,11 @@ struct SplitNetworks {
         guard state.configuredSettings.addedNetworks.contains(where: { $0.names != .unspecified })
         else { return [] }
         var guests: [DualStack: [GuestID]] = [:]
-        for (id, entry) in state.guests
-        where entry.goneAtSeconds == nil && hasNameWithoutIPv4(id) {
+        for entry in state.unusualGuests
+        where entry.goneAtSeconds == nil && hasNameWithoutIPv4(entry.guest.id) {
             for pair in DualStack.all(of: entry, in: state)
             where pair.ipv4.domain != pair.ipv6.domain {
-                guests[pair, default: []].append(id)
+                guests[pair, default: []].append(entry.guest.id)
             }
         }
         let pairs = guests.keys.filter { isFromCommand($0.ipv4) || isFromCommand($0.ipv6) }

@@ -21,6 +21,8 @@ package struct StateView: Sendable {
     let pendingWrites: [String: Int]
     /// The number of pending entries that are not known to need the operator, keyed by provider.
     let unblockedWrites: [String: Int]
+    /// The versions of the open record sets that `unblockedWrites` was counted for.
+    private let openVersions: [String: Int]
     /// The domains that providers' lists of zones leave out.
     let unlisted: [UnlistedDomain]
     /// Providers that left the settings, with the zones where our records may still be.
@@ -30,9 +32,10 @@ package struct StateView: Sendable {
     /// Our zones in which the brake holds changes, with the reason and number of record sets.
     let braked: [(zone: String, reason: String, count: Int)]
 
+    /// - Parameter last: an earlier view, whose counts may still hold.
     init(
         _ state: borrowing ReplicatedState, _ statuses: [String: ProviderStatus],
-        clockOffset: Int64 = 0
+        clockOffset: Int64 = 0, after last: StateView? = nil
     ) {
         self.clockOffset = clockOffset
         index = state.index
@@ -51,12 +54,15 @@ package struct StateView: Sendable {
         self.awaited = awaited
         abandoned = state.abandonedProviders.filter { !awaited.contains($0.key) }
             .mapValues { $0.zones.keys.sorted() }
+        openVersions = statuses.mapValues(\.open.version)
+        let isSame = last?.index == index && last?.openVersions == openVersions
         unblockedWrites = statuses.mapValues { provider in
             if let ledger = ledgers[provider.name] {
                 // Open entries are kept per object, but pending ones per guest.
                 let open = Set(provider.openObjects.values.compactMap(\.guest))
                 return ledger.pending.keys.count { !open.contains($0) }
             }
+            if isSame, let known = last?.unblockedWrites[provider.name] { return known }
             return providers[provider.name]?.pending.keys.count { provider.open[$0] == nil } ?? 0
         }
         braked = state.zones.held.map {

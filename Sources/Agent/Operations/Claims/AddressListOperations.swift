@@ -28,7 +28,8 @@ struct AddressListOperations: Sendable {
         let filterPool = try await store.pool(of: query.filter)
         let state = await store.state
         let conflicts = AddressConflicts(in: state, files: files, atSeconds: store.clock())
-        let claims = state.claims.filter { claim in
+        let candidates = Self.candidates(for: query.filter, among: conflicts)
+        let claims = (candidates?.compactMap(state.claim) ?? Array(state.claims)).filter { claim in
             (owner == nil || claim.user == owner)
                 && subnet?.contains(claim.address) ?? true
                 && (domain == nil || claim.pool.routingDomain == domain)
@@ -46,7 +47,7 @@ struct AddressListOperations: Sendable {
             let held = query.kind == .ipam ? servers.held(including: pool) : nil
             let addresses =
                 held.map { Set($0.singles.map(\.address).filter(isAsked)).sorted() }
-                ?? state.usedAddresses(where: isAsked)
+                ?? candidates?.filter(isAsked) ?? state.usedAddresses(where: isAsked)
             answer.addresses = addresses.map { address in
                 let row = hints.adding(to: AddressRow(address, among: conflicts))
                 return held?.adding(to: row, in: state) ?? row
@@ -55,6 +56,13 @@ struct AddressListOperations: Sendable {
         return select(
             from: query.kind.map(answer.only) ?? answer, by: query.filter, pool: filterPool,
             among: conflicts)
+    }
+
+    /// The only addresses that a filter can select, sorted; `nil` if it may be any.
+    private static func candidates(for filter: ListFilter, among conflicts: AddressConflicts)
+        -> [ScopedAddress]?
+    {
+        filter.state == .conflict ? conflicts.addresses() : nil
     }
 
     /// Applies a filter to a list of addresses. If the list has only claims, the caller may not see
@@ -71,7 +79,7 @@ struct AddressListOperations: Sendable {
                 return false
             }
             let address = ScopedAddress(number, in: domain)
-            let entry = state.addressTable.entry(of: address)
+            let entry = conflicts.table.entry(of: address)
             let uses = list.addresses == nil ? [] : [entry.holder] + entry.others
             let guests = uses.compactMap { $0?.guest.flatMap { state.guests[$0] } }
             return selection.admits([address], of: guests)

@@ -158,8 +158,7 @@ extension PlannedEdit {
     {
         let names = Set(removed.filter { [.a, .aaaa].contains($0.type) }.map(\.owner))
         guard !names.isEmpty else { return [] }
-        let kept = state.entriesWithoutRecord.filter { names.contains($0.name ?? .root) }.map(
-            \.address)
+        let kept = state.entriesWithoutRecord(named: names).map(\.address)
         guard let first = kept.min() else { return [] }
         return [
             "the entry for \(first) stays without a name"

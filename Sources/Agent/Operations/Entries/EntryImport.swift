@@ -352,7 +352,7 @@ extension EntryImport {
     private mutating func placeFurtherNames() {
         guard !further.isEmpty else { return }
         // MX, NS and SRV records must not lead to a CNAME (RFC 2181 section 10.3).
-        let targets = state.zones.statics.sets.values.filter { $0.key.type != .cname }
+        let targets = state.zones.statics.setsBesidesAddresses.filter { $0.key.type != .cname }
             .flatMap { set in set.data.compactMap(set.key.type.target) }
         let barred = Set(targets + named.keys.map(\.owner))
         for (name, places) in further.sorted(by: { $0.key < $1.key }) {

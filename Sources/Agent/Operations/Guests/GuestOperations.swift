@@ -34,27 +34,30 @@ struct GuestOperations: Sendable {
         let conflicts = AddressConflicts(in: state, files: files, atSeconds: store.clock())
         let selection = ListSelection(query.filter, pool: pool, among: conflicts)
         let aliases = AliasIndex(state)
-        let ids = query.name.map { TypedName($0).guests(in: state) } ?? Array(state.guests.keys)
+        let ids =
+            query.name.map { TypedName($0).guests(in: state) }
+            ?? pool.map { Array(state.guests(withAddressesIn: $0.subnet)) }
+            ?? Array(state.guests.keys)
         var validator = HeardAddressValidator(state)
         let tagged = files?.loaded.configuration.addressTagFilter ?? GuestFilter()
-        return GuestListAnswer(
-            index: state.index,
-            guests: ids.sorted().compactMap { id in
-                guard let entry = state.guests[id], selection.admits(entry) else { return nil }
+        var guests: [GuestListAnswer.GuestSummary] = []
+        for id in ids.sorted() where guests.count < query.limit ?? .max {
+            guard let entry = state.guests[id], selection.admits(entry),
                 var summary = GuestListAnswer.GuestSummary(
                     entry, in: state, aliases: aliases, validator: &validator)
-                if query.showsAddressTags {
-                    summary?.addressTags =
-                        TagChoice(for: id.vmid, in: state, filter: tagged).tags?.texts
-                }
-                return summary
-            })
+            else { continue }
+            if query.showsAddressTags {
+                summary.addressTags = TagChoice(for: id.vmid, in: state, filter: tagged).tags?.texts
+            }
+            guests.append(summary)
+        }
+        return GuestListAnswer(index: state.index, guests: guests)
     }
 
     func show(_ vmid: UInt32) async throws(ControlError) -> GuestAnswer {
         let state = await store.state
-        guard let id = state.guests.keys.filter({ $0.vmid == vmid }).max(),
-            let entry = state.guests[id], let status = state.publicationStatus(of: id)
+        guard let entry = state.guest(numbered: vmid),
+            let status = state.publicationStatus(of: entry.guest.id)
         else {
             throw .notFound(
                 "no guest \(vmid) is known",

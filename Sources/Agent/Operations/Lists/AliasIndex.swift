@@ -11,9 +11,9 @@ struct AliasIndex {
     private(set) var targets: [DomainName: DomainName] = [:]
 
     init(_ state: ReplicatedState) {
-        let own = state.zones.statics.sets.lazy.map { (key: $0.key, value: $0.value.data) }
+        let own = state.zones.statics.setsBesidesAddresses.filter { $0.key.type == .cname }
         let aliases =
-            Array(own.filter { $0.key.type == .cname })
+            own.map { (key: $0.key, value: $0.data) }
             + Array(state.zones.provisioned.data.filter { $0.key.type == .cname })
         for (key, data) in aliases where targets[key.owner] == nil {
             guard let target = data.first.flatMap({ DomainName(wire: $0) }) else { continue }

@@ -4,8 +4,9 @@ import Inventory
 import Monitor
 import Zones
 
-/// Decides which guests, addresses and records a `ListFilter` selects in one state.
-struct ListSelection {
+/// Decides which guests, addresses and records a `ListFilter` selects in one state. It is a
+/// class, since closures would copy the state for each row.
+final class ListSelection {
     private let filter: ListFilter
     private let state: ReplicatedState
     private let conflicts: AddressConflicts
@@ -49,7 +50,7 @@ struct ListSelection {
     ///   published.
     /// - Parameter guests: those that it belongs to.
     func admits(_ addresses: [ScopedAddress], of guests: [GuestEntry]) -> Bool {
-        let isMeant = { (found: ScopedAddress) in
+        func isMeant(_ found: ScopedAddress) -> Bool {
             addresses.contains {
                 $0 == found || $0.address == state.publishedAddress(for: found).address
             }
@@ -103,7 +104,7 @@ struct ListSelection {
         }
         switch filter.state {
         case .conflict:
-            return inside.contains { conflicts.includes(state.addressTable.entry(of: $0)) }
+            return inside.contains { conflicts.includes(conflicts.table.entry(of: $0)) }
         case .held, .confirmed:
             let claims = inside.compactMap { state.claim(on: $0) }
             return claims.contains { ($0.expiresAtSeconds == nil) == (filter.state == .confirmed) }

@@ -15,15 +15,21 @@ extension AddressRow {
     ///
     /// - Parameter showsKeys: whether claims have the keys that the caller may see.
     init(_ address: ScopedAddress, among conflicts: AddressConflicts, showsKeys: Bool = true) {
-        let state = conflicts.state
-        let entry = state.addressTable.entry(of: address)
-        let shown = { AddressHolder($0, at: address, in: state, showsKey: showsKeys) }
-        self.init(address: "\(address.address)", routingDomain: address.routingDomain.name)
-        holder = entry.holder.map(shown)
+        let entry = conflicts.table.entry(of: address)
+        self.init(address: address.address.description, routingDomain: address.routingDomain.name)
+        if let use = entry.holder {
+            holder = AddressHolder(use, at: address, in: conflicts.table.state, showsKey: showsKeys)
+        }
         // An entry stands for the records that were made for it.
-        let own = state.manualEntry(at: address)?.name?.description
-        others = entry.others.prefix(Self.maximumOthers).map(shown)
-            .filter { $0.kind != .record || $0.name != own }
+        let own = entry.others.isEmpty ? nil : conflicts.table.state.manualEntry(at: address)?.name
+        for use in entry.others.prefix(Self.maximumOthers) {
+            if case .record(let key, _) = use.usedBy, key.type != .ptr, key.owner == own {
+                continue
+            }
+            let other = AddressHolder(
+                use, at: address, in: conflicts.table.state, showsKey: showsKeys)
+            if other.kind != .record || other.name != own?.description { others.append(other) }
+        }
         isConflict = conflicts.includes(entry)
     }
 
@@ -46,9 +52,9 @@ extension AddressRow {
             self.init(address: "\(range.first)", routingDomain: network.routingDomain.name)
             last = "\(range.last)"
             count = UInt64(shown: min(range.last.number - range.first.number, .max - 1) + 1)
-            holder = kept.map { AddressHolder($0, at: first, in: conflicts.state) }
+            holder = kept.map { AddressHolder($0, at: first, in: conflicts.table.state) }
         }
-        self = held.adding(to: self, in: conflicts.state)
+        self = held.adding(to: self, in: conflicts.table.state)
     }
 }
 
@@ -95,9 +101,9 @@ extension AddressHolder {
                 evidence: "Proxmox's IPAM, zone \(entry.key.zone)")
             mac = entry.mac?.description
         case .record(let key, let isProvisioned):
-            let target = state.zones.set(key)?.presentations.first
+            let target = key.type == .ptr ? state.zones.set(key)?.presentations.first : nil
             self.init(
-                .record, name: (key.type == .ptr ? target : nil) ?? "\(key.owner)",
+                .record, name: target ?? key.owner.description,
                 evidence: "\(isProvisioned ? "Foreman's" : "your own") \(key.type) record")
         case .keyRecord(let key, let name): self.init(key, of: name, in: state)
         case .nameServer: self.init(.nameServer, name: "", evidence: "named in the settings")

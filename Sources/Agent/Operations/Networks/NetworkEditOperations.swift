@@ -149,12 +149,7 @@ extension NetworkChangeAnswer {
         guard outcome != .removed else { return }
         let known = NetworkResolver(state, file: file)[subject.pool]
         network = conflicts.summaries(of: [known], held: atServers).first
-        namedGuests = state.guests.count { id, entry in
-            entry.usedAddresses.contains { address in
-                subject.contains(state.publishedAddress(for: address))
-                    && state.name(of: state.publishedAddress(for: address), for: id) != nil
-            }
-        }
+        namedGuests = state.namedGuestCount(in: subject.pool)
     }
 }
 

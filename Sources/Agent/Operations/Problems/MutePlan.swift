@@ -40,7 +40,7 @@ struct MutePlan: Sendable {
             guard present.isEmpty else { return Set(present) }
         }
         if wanted.isEmpty { wanted = [""] }
-        let possible = heads(in: state).sorted().map { ProblemKey(code, $0) }
+        let possible = heads(for: wanted, in: state).sorted().map { ProblemKey(code, $0) }
         var found: Set<ProblemKey> = []
         for keys in [muted, present, possible] where !wanted.isEmpty {
             let matches = keys.filter { !wanted.isDisjoint(with: spellings(of: $0, in: state)) }
@@ -58,17 +58,30 @@ struct MutePlan: Sendable {
     }
 
     /// The hosts, guests, zones or other subjects for which the problem can be muted in advance.
-    private func heads(in state: ReplicatedState) -> [String] {
+    /// Other guests are left out if the subjects are guests.
+    private func heads(for subjects: Set<String>, in state: ReplicatedState) -> [String] {
         switch code.keyHead {
         case .cluster: [""]
         case .host, .ownHost: Array(Set(state.hosts.map(\.name) + state.members.values.map(\.name)))
-        case .guest: state.guests.keys.map(\.description)
+        case .guest: Set(guests(for: subjects, in: state)).map(\.description)
         case .zone: state.zones.zones.keys.map(\.description)
         case .provider: Array(state.providers.keys) + state.ipamLedgers.keys
         case .secondary: secondaries
         case .key: Array(state.updateKeys.keys)
         case .other: []
         }
+    }
+
+    private func guests(for subjects: Set<String>, in state: ReplicatedState) -> [GuestID] {
+        let meant = subjects.map { subject in
+            let numbered = UInt32(subject).flatMap(state.guest(numbered:))?.guest.id
+            let label = String(subject.prefix { $0 != "." })
+            return numbered.map { [$0] } ?? Array(state.guestIndex.byLabel[label] ?? [])
+        }
+        let isEachFound = zip(subjects, meant).allSatisfy { subject, ids in
+            ids.contains { spellings(of: ProblemKey(code, "\($0)"), in: state).contains(subject) }
+        }
+        return isEachFound ? meant.flatMap(\.self) : Array(state.guests.keys)
     }
 
     /// What people may type for a key: its subject, one of its words, or its guest's name.

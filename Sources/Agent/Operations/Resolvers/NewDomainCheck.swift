@@ -43,7 +43,8 @@ struct NewDomainCheck: Sendable {
         let named = state.networks.pool(named: network)
         guard let prefix = CIDR(network) ?? named?.subnet else { return [:] }
         var guests: [String: [String]] = [:]
-        for entry in state.guests.values where guests.count < DomainUse.guestLimit {
+        for id in state.guests(withAddressesIn: prefix) where guests.count < DomainUse.guestLimit {
+            guard let entry = state.guests[id] else { continue }
             let addresses = entry.usedAddresses.map(\.address).filter { prefix.contains($0) }
             guard let name = entry.guest.name, !addresses.isEmpty else { continue }
             guests[name] = addresses.sorted().map(\.description)

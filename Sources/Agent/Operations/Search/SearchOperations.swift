@@ -323,7 +323,7 @@ private struct Search {
     private var records: Found<RecordSetKey> {
         let provisioned = state.zones.provisioned
         let keys: [[RecordSetKey]] = [
-            Array(state.zones.statics.sets.keys), Array(provisioned.data.keys),
+            state.zones.statics.sets.keys, Array(provisioned.data.keys),
             provisioned.keyed.byName.values.joined().map(\.records.key),
         ]
         return Self.ranked(

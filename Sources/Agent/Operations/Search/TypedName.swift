@@ -18,31 +18,32 @@ struct TypedName {
 
     /// Whether it is this name, or its first labels.
     func matches(_ name: DomainName?) -> Bool {
-        name.map { $0 == whole || "\($0)".hasPrefix("\(text).") } ?? false
+        guard let name, let whole else { return false }
+        return name == whole || whole != .root && name.wire.starts(with: whole.wire.dropLast())
     }
 
     /// The guests with this name in Proxmox or with a claim to it, else those that answer to it in
     /// any domain, else those for which the operator has set it.
     func guests(in state: ReplicatedState) -> [GuestID] {
         let claimants = whole.map(state.zones.guests) ?? []
-        let own = state.guests.filter { id, entry in
-            claimants.contains(id) || entry.guest.name?.lowercased() == text
-        }
-        guard own.isEmpty else { return Array(own.keys) }
+        let namesakes = state.guestIndex.byLabel[String(text.prefix { $0 != "." })] ?? []
+        let own = claimants.union(
+            namesakes.filter { state.guests[$0]?.guest.name?.lowercased() == text })
+        guard own.isEmpty else { return Array(own) }
         let naming = state.settings.naming
         let holders = Set(naming.mappings.map(\.domain) + naming.zones)
             .compactMap { DomainName("\(text).\($0)") }.flatMap { state.zones.occupants(of: $0) }
         guard holders.isEmpty else { return Array(Set(holders)) }
-        return state.guests.filter { _, entry in
+        return state.unusualGuests.filter { entry in
             entry.guest.overrides.name == text
                 || state.assignedNames(of: entry).contains { matches($0.name) }
-        }.map(\.key)
+        }.map(\.guest.id)
     }
 
     /// The entries with this name, else those with this reverse name. An alias does not count:
     /// whoever removes or moves it hardly means the whole device.
     func entries(in state: ReplicatedState) -> [ManualEntry] {
-        let all = state.manualEntries
+        let all = state.manualEntries { matches($0.name) || matches($0.reverseName) }
         let named = all.filter { matches($0.name) }
         return named.isEmpty ? all.filter { matches($0.reverseName) } : named
     }

@@ -208,11 +208,9 @@ extension ZoneChange {
 
 extension EventFeed {
     /// Records a provider's plans and writes, and logs the conflicts that are new since `before`.
-    package func record(
-        _ report: PublishingReport, before: ProviderStatus?, after: ProviderStatus?
-    ) {
+    package func record(_ report: PublishingReport, newConflicts: [ProviderStatus.NamedEntry]) {
         for zone in report.zones { record(zone, provider: report.provider) }
-        logConflicts(before, after, report.provider)
+        log(newConflicts, at: report.provider)
     }
 
     private func record(_ zone: PublishingReport.ZoneReport, provider: String) {
@@ -237,13 +235,8 @@ extension EventFeed {
     }
 
     /// Logs each new conflict at a provider; the registry has only one problem for all of them.
-    private func logConflicts(
-        _ before: ProviderStatus?, _ after: ProviderStatus?, _ provider: String
-    ) {
-        let known = Dictionary(
-            grouping: before?.entries(.conflict) ?? [], by: \.description)
-        for entry in after?.entries(.conflict) ?? []
-        where known[entry.description]?.first?.open != entry.open {
+    private func log(_ conflicts: [ProviderStatus.NamedEntry], at provider: String) {
+        for entry in conflicts {
             logger.warning(
                 "not written: \(entry.open.reason)",
                 metadata: ["provider": "\(provider)", "set": "\(entry.description)"])

@@ -12,8 +12,8 @@ struct RecordView {
         let name: String
         let pending: [RecordSetKey: UInt64]
         let status: ProviderStatus?
-        /// The record sets that the provider should have; `nil` for all.
-        var wanted: Set<RecordSetKey>?
+        /// Whether the provider should have a record set; `nil` if it should have all.
+        var wants: ((RecordSetKey) -> Bool)?
     }
 
     let providers: [Provider]
@@ -28,8 +28,8 @@ struct RecordView {
             let reverse = AnyReverseZone(at: name, in: state)
             return Provider(
                 name: name, pending: ledger.pending, status: statuses[name],
-                wanted: hasView
-                    ? Set(state.wantedSets(for: name).keys.filter { !reverse.excuses($0) }) : nil)
+                wants: hasView
+                    ? { state.wantedSet($0, for: name) != nil && !reverse.excuses($0) } : nil)
         }
         isPaused = state.isPublishingPaused
         hostsOwn = state.zones.hostsOwnSets
@@ -37,45 +37,59 @@ struct RecordView {
 
     /// The state of one record set at each provider; empty if it does not go to providers.
     func states(of key: RecordSetKey) -> [EntryState] {
-        guard key.type.isForProviders, !hostsOwn.contains(key) else { return [] }
-        return providers.compactMap { provider in
-            if let open = provider.status?.open[key] {
-                return EntryState(
-                    provider: provider.name, state: open.state, reason: open.reason)
-            }
-            guard provider.pending[key] != nil else {
-                guard provider.wanted?.contains(key) ?? true else { return nil }
-                return EntryState(provider: provider.name, state: .inStep)
-            }
-            if isPaused { return EntryState(provider: provider.name, state: .paused) }
-            guard let failure = provider.status?.failure else {
-                return EntryState(provider: provider.name, state: .behind)
-            }
+        providers.compactMap { state(of: key, at: $0) }
+    }
+
+    private func state(of key: RecordSetKey, at provider: Provider) -> EntryState? {
+        guard key.type.isForProviders, !hostsOwn.contains(key) else { return nil }
+        if let open = provider.status?.open[key] {
             return EntryState(
-                provider: provider.name, state: .failing, reason: failure.description)
+                provider: provider.name, state: open.state, reason: open.reason)
         }
+        guard provider.pending[key] != nil else {
+            guard provider.wants?(key) ?? true else { return nil }
+            return EntryState(provider: provider.name, state: .inStep)
+        }
+        if isPaused { return EntryState(provider: provider.name, state: .paused) }
+        guard let failure = provider.status?.failure else {
+            return EntryState(provider: provider.name, state: .behind)
+        }
+        return EntryState(
+            provider: provider.name, state: .failing, reason: failure.description)
     }
 
     /// The state of several record sets together: for each provider the first that is not up to
     /// date, with the number of those.
     func states(ofAll keys: [RecordSetKey]) -> [EntryState] {
-        var first: [String: EntryState] = [:]
-        var counts: [String: Int] = [:]
-        for key in keys {
-            for state in self.states(of: key) {
-                if state.state != .inStep { counts[state.provider, default: 0] += 1 }
-                if (first[state.provider]?.state ?? .inStep) == .inStep {
-                    first[state.provider] = state
+        providers.compactMap { provider in
+            let states = keys.compactMap { state(of: $0, at: provider) }
+            let others = states.filter { $0.state != .inStep }
+            return others.first?.counting(others.count, of: keys.count) ?? states.first
+        }
+    }
+
+    /// The same for all record sets of a zone. Only those that are not up to date cost time.
+    func states(of zone: Zone) -> [EntryState] {
+        providers.compactMap { provider in
+            let open = provider.status?.open.entries ?? [:]
+            let others = (Array(open.keys) + provider.pending.keys.filter { open[$0] == nil })
+                .filter { zone.sets[$0] != nil && $0.type.isForProviders && !hostsOwn.contains($0) }
+            guard let first = others.min() else {
+                return zone.sets.lazy.compactMap { state(of: $0.key, at: provider) }.first { _ in
+                    true
                 }
             }
+            return state(of: first, at: provider)?.counting(others.count, of: zone.count + 1)
         }
-        return first.values.sorted { $0.provider < $1.provider }.map { state in
-            guard let count = counts[state.provider], keys.count > 1 else { return state }
-            let reason = ["\(count) of \(keys.count) record sets", state.reason].compactMap(\.self)
-            return EntryState(
-                provider: state.provider, state: state.state,
-                reason: reason.joined(separator: ": "))
-        }
+    }
+}
+
+extension EntryState {
+    /// The state of the first of several record sets, with the number of those like it.
+    fileprivate func counting(_ count: Int, of total: Int) -> EntryState {
+        guard total > 1 else { return self }
+        let words = ["\(count) of \(total) record sets", reason].compactMap(\.self)
+        return EntryState(provider: provider, state: state, reason: words.joined(separator: ": "))
     }
 }
 

@@ -30,13 +30,12 @@ struct ZoneOperations: Sendable {
         return ZoneListAnswer(
             index: state.index,
             zones: state.zones.zones.values.sorted { $0.apex < $1.apex }.map { zone in
-                let sets = zone.allSets
-                return ZoneListAnswer.ZoneSummary(
+                ZoneListAnswer.ZoneSummary(
                     name: zone.apex.description, serial: zone.serial.number,
-                    records: sets.reduce(0) { $0 + $1.data.count }, isReverse: zone.apex.isReverse,
+                    records: zone.recordCount, isReverse: zone.apex.isReverse,
                     isStatic: state.zones.isStaticZone(zone.apex),
                     until: state.zones.statics.zones[zone.apex]?.endsAtSeconds,
-                    providers: view.states(ofAll: sets.map(\.key)))
+                    providers: view.states(of: zone))
             })
     }
 
@@ -57,16 +56,19 @@ struct ZoneOperations: Sendable {
         let type = try query.type.map(RecordType.checked)
         let pool = try await store.pool(of: query.filter)
         let state = await store.state
-        let list = RecordLister(state: state, view: RecordView(state, parts.current.providers))
         var zones = state.zones.zones.values.sorted { $0.apex < $1.apex }
         if let name = query.zone { zones = [try Self.zone(name, in: state)] }
         let owner = query.name.flatMap { DomainName($0) }
         if query.name != nil, owner == nil { return RecordListAnswer(index: state.index) }
+        let view = RecordView(state, parts.current.providers)
+        let list = RecordLister(state: state, view: view, at: owner)
         let records = zones.flatMap { zone -> [RecordItem] in
             let isAsked = { (key: RecordSetKey) in
                 (owner == nil || key.owner == owner) && (type == nil || key.type == type)
             }
-            return zone.allSets.filter { isAsked($0.key) }.flatMap { list.items($0, in: zone) }
+            let sets =
+                owner.map(zone.sets(at:)) ?? zone.sets(where: isAsked)
+            return sets.filter { isAsked($0.key) }.flatMap { list.items($0, in: zone) }
                 + list.coveredItems(in: zone, where: isAsked)
         }
         let conflicts = AddressConflicts(in: state, files: files, atSeconds: store.clock())
@@ -90,26 +92,15 @@ struct ZoneOperations: Sendable {
 private struct RecordLister {
     private let view: RecordView
     private let state: ReplicatedState
-    private var guestsByName: [DomainName: UInt32] = [:]
     /// The names that update keys have records at, keyed by zone.
     private let keyedNames: [DomainName?: [DomainName]]
 
-    init(state: ReplicatedState, view: RecordView) {
+    /// - Parameter name: the only one that is listed; `nil` for all.
+    init(state: ReplicatedState, view: RecordView, at name: DomainName? = nil) {
         self.view = view
         self.state = state
-        keyedNames = Dictionary(grouping: state.zones.provisioned.keyed.byName.keys) {
-            state.zones.apex(of: $0)
-        }
-        for id in state.guests.keys.sorted() {
-            for claim in state.publicationStatus(of: id)?.published ?? [] {
-                guestsByName[claim.name] = id.vmid
-                if case .host(_, let address, true, _) = claim,
-                    let owner = state.zones.pointerOwner(of: address.address)
-                {
-                    guestsByName[owner] = id.vmid
-                }
-            }
-        }
+        let names = name.map { [$0] } ?? Array(state.zones.provisioned.keyed.byName.keys)
+        keyedNames = Dictionary(grouping: names) { state.zones.apex(of: $0) }
     }
 
     /// The records from dynamic updates that are stored but covered by others, so not published.
@@ -146,10 +137,12 @@ private struct RecordLister {
 
     private func unkeyedItems(_ set: RecordSet, in zone: Zone) -> [RecordItem] {
         let states = view.states(of: set.key)
-        let guest = guestsByName[set.key.owner]
         let place = state.zones.place(of: set.key, in: zone.apex)
         let given = state.zones.statics[place]?.data ?? []
         let provisioned = state.zones.provisioned[set.key] ?? []
+        let guest = given == set.data ? nil : state.guest(publishedAt: set.key.owner)?.vmid
+        let apex = zone.apex.description
+        let name = set.key.owner.description
         return zip(set.data, set.presentations).map { octets, data in
             let isStatic = given.contains(octets)
             let note = isStatic ? state.staticNote(of: place) : nil
@@ -157,9 +150,8 @@ private struct RecordLister {
             let provisionNote = isProvisioned ? state.provisionMetadata(of: set.key) : nil
             let guest = isStatic || isProvisioned ? nil : guest
             return RecordItem(
-                zone: zone.apex.description, name: set.key.owner.description,
-                type: set.key.type.description, ttl: set.ttlSeconds, data: data,
-                guest: guest,
+                zone: apex, name: name, type: set.key.type.description, ttl: set.ttlSeconds,
+                data: data, guest: guest,
                 origin: isStatic ? .static : isProvisioned ? .provisioned : nil,
                 comment: note.flatMap { $0.comment.isEmpty ? nil : $0.comment },
                 version: note?.version, since: note?.seconds ?? provisionNote?.sinceSeconds,

@@ -89,8 +89,9 @@ struct FormerRecords {
             return nil
         }
         let directory = try DataDirectory.open(folder)
-        let lines = former.state.zones.statics.sets.sorted { $0.key < $1.key }.flatMap { key, set in
-            set.presentations.map { "\(key.owner) \(set.ttlSeconds) IN \(key.type) \($0)\n" }
+        let lines = former.state.zones.statics.sets.sorted { $0.key < $1.key }.flatMap { set in
+            let start = "\(set.key.owner) \(set.ttlSeconds) IN \(set.key.type)"
+            return set.presentations.map { "\(start) \($0)\n" }
         }
         // `pipam reset` has said what becomes of the state.
         let isReset = FileContent.exists("\(folder)/\(FormerCluster.resetMarkerName)")

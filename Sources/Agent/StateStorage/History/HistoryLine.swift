@@ -1,3 +1,4 @@
+import CSystemCalls
 import Control
 import Glibc
 import JSON
@@ -156,6 +157,25 @@ struct FileLines {
         octets = Self.read(path)
     }
 
+    private init(octets: [UInt8]) { self.octets = octets }
+
+    /// The whole lines that contain one of some byte strings, none of which is empty.
+    func containing(anyOf traces: [[UInt8]]) -> FileLines {
+        var lines: Set<Range<Int>> = []
+        for trace in traces {
+            var from = 0
+            while let found = octets.firstIndex(of: trace, from: from),
+                let end = octets[found...].firstIndex(of: UInt8(ascii: "\n"))
+            {
+                let start = octets[..<found].lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0
+                from = end + 1
+                lines.insert(start..<from)
+            }
+        }
+        return FileLines(
+            octets: lines.sorted { $0.startIndex < $1.startIndex }.flatMap { octets[$0] })
+    }
+
     /// Calls `body` with each line, without its line feed, and with its offset, until it
     /// returns `false`.
     func forEach(_ body: (ArraySlice<UInt8>, Int) -> Bool) {
@@ -209,6 +229,18 @@ struct FileLines {
             if count < 0, errno == EINTR { continue }
             guard count > 0 else { return octets }
             octets += part[..<count]
+        }
+    }
+}
+
+extension [UInt8] {
+    /// Where a byte string first occurs at or behind an offset.
+    fileprivate func firstIndex(of trace: [UInt8], from offset: Int) -> Int? {
+        withUnsafeBytes { octets in
+            guard let start = octets.baseAddress,
+                let found = pipam_find(start + offset, count - offset, trace, trace.count)
+            else { return nil }
+            return start.distance(to: found)
         }
     }
 }

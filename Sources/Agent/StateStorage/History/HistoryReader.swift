@@ -39,7 +39,9 @@ package struct HistorySubject: Sendable {
         // JSON doubles backslashes, and `matches` ignores the case of letters in other texts.
         let isName = name != nil && !text.utf8.contains(UInt8(ascii: "\\"))
         guard isName || !guests.isEmpty || IPAddress(text) != nil else { return [] }
-        return ([text] + guests.map { "\"guest\":\($0)" }).map { Array($0.utf8) }
+        // Digits alone would be found in most indexes and times.
+        let own = UInt32(text) == nil ? text : "\"\(text)\""
+        return ([own] + guests.map { "\"guest\":\($0)," }).map { Array($0.utf8) }
     }
 }
 
@@ -131,10 +133,7 @@ package struct HistoryReader: Sendable {
             {
                 return true
             }
-            let isPossible =
-                traces.isEmpty || line.starts(with: Self.gapStart)
-                || traces.contains { Self.contains($0, in: line) }
-            guard isPossible, let line = HistoryLine(line) else { return true }
+            guard let line = HistoryLine(line) else { return true }
             switch line {
             case .item(let item): if isWanted(item) { found.items.append(item) }
             case .gap(let gap): if gap.time >= (query.since ?? 0) { found.gaps.append(gap) }
@@ -143,7 +142,8 @@ package struct HistoryReader: Sendable {
             return found.items.count <= query.limit
                 || found.items.last?.index == found.items[query.limit - 1].index
         }
-        let lines = FileLines(path: segment.path)
+        var lines = FileLines(path: segment.path)
+        if !traces.isEmpty { lines = lines.containing(anyOf: traces + [Self.gapStart]) }
         if query.after == nil {
             lines.forEachLogEntryFromTheEnd { index, lines in
                 if let index, lines.count > entryLimit {
@@ -171,17 +171,6 @@ package struct HistoryReader: Sendable {
     }
 
     private static let gapStart = Array("{\"gap\"".utf8)
-
-    private static func contains(_ trace: [UInt8], in line: ArraySlice<UInt8>) -> Bool {
-        guard let first = trace.first else { return true }
-        var rest = line
-        while let place = rest.firstIndex(of: first) {
-            rest = rest[place...]
-            if rest.starts(with: trace) { return true }
-            rest = rest.dropFirst()
-        }
-        return false
-    }
 }
 
 extension HistoryReader.Found {

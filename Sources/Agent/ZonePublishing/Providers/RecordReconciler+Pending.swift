@@ -54,21 +54,22 @@ extension RecordReconciler {
     }
 
     /// Marks the records of zones that were added, removed or restored at the provider as pending,
-    /// since they may now be in another zone or nowhere.
-    func markChangedZonesPending(_ work: Work) async throws(ProviderError) {
-        guard let observer = provider as? any ZoneObserver else { return }
+    /// since they may now be in another zone or nowhere. Returns whether there are such zones.
+    func markChangedZonesPending(_ work: Work) async throws(ProviderError) -> Bool {
+        guard let observer = provider as? any ZoneObserver else { return false }
         changedZones.formUnion(await observer.drainChangedZones())
         let zones = changedZones
-        guard !zones.isEmpty else { return }
+        guard !zones.isEmpty else { return false }
         let name = provider.name
         let keys = await stateStore.read { state in
             let pending = state.providers[name]?.pending ?? [:]
             return state.wantedSets(for: name).keys.filter { key in
-                pending[key] == nil && key.owner.selfAndAncestors.contains(where: zones.contains)
+                pending[key] == nil && zones.contains(where: key.owner.isAtOrBelow)
             }
         }
         if !keys.isEmpty { try await markPending(keys.sorted(), work) }
         changedZones = []
+        return true
     }
 
     /// Marks records as pending, in portions that fit in a log entry.

@@ -107,15 +107,32 @@ extension RecordReconciler {
         for step in (plan.groups + plan.held).flatMap(\.steps) {
             context.guests[step.key] = step.former.map(work.guest)
         }
-        let others = request.depth == .pending ? await wantedSets(in: zone) : []
+        return await planBraked(planner, context, request, work, keys).limited(to: request)
+    }
+
+    /// Plans with the number of the zone's guests, which decides how many may change. More guests
+    /// never make the brake stricter, so they are counted only as far as the plan needs it.
+    private func planBraked(
+        _ planner: Planner<RecordSetKey, RecordSet>,
+        _ context: Planner<RecordSetKey, RecordSet>.ZoneContext, _ request: PublishingRequest,
+        _ work: Work, _ keys: Set<RecordSetKey>
+    ) async -> RecordPlan {
         // No other names of a former domain are known without comparing everything.
         let isFormer = keys.contains { work.formerDomains.redirectedName(of: $0.owner) != nil }
-        context.wantedInZone = await stateStore.read { [sets = others + desired.values] state in
-            guard !isFormer else { return state.guests.count }
-            return Set(sets.filter { !state.zones.isKeyed($0) }.map(\.hostName))
-                .count
+        let enough = (context.recent + context.guests.count) * 100 / max(1, context.brake.percent)
+        // A guest has about three sets: two for its addresses, and an alias.
+        var limits = request.depth == .pending && !isFormer ? [0, 3 * enough, .max] : [0]
+        var context = context
+        while true {
+            let others = await wantedSets(in: planner.zone, upTo: limits.removeFirst())
+            let sets = others + planner.desired.values
+            context.wantedInZone = await stateStore.read { state in
+                guard !isFormer else { return state.guests.count }
+                return Set(sets.filter { !state.zones.isKeyed($0) }.map(\.hostName)).count
+            }
+            let plan = planner.plan(context)
+            if plan.brake == nil || limits.isEmpty { return plan }
         }
-        return planner.plan(context).limited(to: request)
     }
 
     /// Other people's addresses that lead elsewhere than the guest, by our set at the same name.
@@ -138,10 +155,16 @@ extension RecordReconciler {
         }
     }
 
-    /// The record sets that a zone of the provider should have.
-    private func wantedSets(in zone: String) async -> [RecordSet] {
+    /// The record sets that a zone of the provider should have; no more than `limit`.
+    private func wantedSets(in zone: String, upTo limit: Int) async -> [RecordSet] {
+        guard limit > 0 else { return [] }
         let name = provider.name
-        let sets = await stateStore.read { $0.wantedSets(for: name) }
+        let sets = await stateStore.read { state in
+            guard limit < .max, let apex = DomainName(zone) else {
+                return state.wantedSets(for: name)
+            }
+            return state.wantedSets(for: name, below: apex, upTo: limit)
+        }
         // The survey before this one succeeded. Without an answer now, none makes the brake strict.
         guard let survey = try? await provider.survey(sets.keys) else { return [] }
         return sets.values.filter { survey.destinations[$0.key] == zone }

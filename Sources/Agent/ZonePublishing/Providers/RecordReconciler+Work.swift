@@ -47,8 +47,7 @@ extension RecordReconciler {
 
     func work(for request: PublishingRequest, under term: UInt64) async -> Work {
         let name = provider.name
-        let parked = parked
-        return await stateStore.read { state in
+        return await stateStore.read { [schedule] state in
             var work = Work(term: term, index: state.index)
             let former = FormerDomains(at: name, in: state)
             work.formerDomains = former
@@ -59,7 +58,6 @@ extension RecordReconciler {
             let ledger = state.providers[name] ?? state.abandonedProviders[name]
             work.sightings = ledger?.sightings ?? []
             work.knownZones = Set((ledger?.zones ?? [:]).keys)
-            work.pending = (ledger?.pending ?? [:]).filter { parked[$0.key] != $0.value }
             switch request.depth {
             case .everything:
                 work.wanted = state.wantedSets(for: name).mapValues(former.withResolvableTargets)
@@ -71,6 +69,7 @@ extension RecordReconciler {
                 work.leftZones = state.abandonedZones(at: name)
                 work.hasUnlistedDomain = !UnlistedDomain.all(at: name, in: state).isEmpty
             case .pending:
+                work.pending = schedule.dueSets(among: ledger?.pending ?? [:])
                 let owners = Set(work.pending.keys.map(\.owner))
                 for owner in owners.union(owners.flatMap(former.formerNames)) {
                     for type in RecordType.published {

@@ -27,8 +27,8 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
     private let requests: RequestQueue
     /// Record sets that the provider refused. They are not tried again until they change.
     var refusals: [RecordSetKey: (set: RecordSet, reason: String)] = [:]
-    /// Pending sets that cannot be written for now, with the index at which they became pending.
-    private(set) var parked: [RecordSetKey: UInt64] = [:]
+    /// Which pending sets to try.
+    var schedule = PendingSchedule()
     /// The parked sets that the brake holds, as the provider has them.
     private var heldSets: [RecordSetKey: RecordSet] = [:]
     /// The index of the state against which `heldSets` was last checked.
@@ -74,15 +74,14 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
     package func hasWork() async -> Bool {
         await unparkMisleadingNames()
         let name = provider.name
-        let parked = parked
-        return await stateStore.read { state in
-            state.providers[name]?.pending.contains { parked[$0.key] != $0.value } ?? false
+        return await stateStore.read { [schedule] state in
+            schedule.hasDue(among: state.providers[name]?.pending ?? [:])
         }
     }
 
-    /// Tries all pending records again with the next request.
+    /// Tries the pending records again with the next request; of those without a zone, a sample.
     package func retryEverything() {
-        parked = [:]
+        schedule.retry()
         heldSets = [:]
         refusals = [:]
     }
@@ -95,7 +94,7 @@ where P.Key == RecordSetKey, P.Content == RecordSet {
         heldSetsIndex = index
         let names = await misleadingNames(among: Array(heldSets.values))
         guard !names.isEmpty else { return }
-        parked = parked.filter { !names.contains($0.key.owner) }
+        schedule.retry(at: names)
         heldSets = heldSets.filter { !names.contains($0.key.owner) }
     }
 
@@ -125,7 +124,10 @@ extension RecordReconciler {
     private func perform(
         _ request: PublishingRequest, _ report: inout PublishingReport
     ) async throws(ProviderError) {
-        if request.depth == .everything { retryEverything() }
+        if request.depth == .everything {
+            retryEverything()
+            schedule = PendingSchedule()
+        }
         // Removals may have made room for what was refused.
         defer {
             if !refusals.isEmpty, report.zones.contains(where: { $0.growth < 0 }) {
@@ -143,13 +145,16 @@ extension RecordReconciler {
         let foreignChangesBefore = foreignChanges
         report.server = survey.server
         report.proposedZones = survey.proposedZones
-        if request.comparesWithState { try await markChangedZonesPending(work) }
+        let hasChangedZones =
+            request.comparesWithState ? try await markChangedZonesPending(work) : false
         report.checked = work.keys
         report.withoutZone = survey.withoutZone.filter { key, _ in
             work.wanted[key] != nil && !work.optional.contains(key)
         }
         report.leftOut = work.optional.intersection(survey.withoutZone.keys)
-        if request.comparesWithState, !report.withoutZone.isEmpty {
+        // A provider that observes its zones reports a further one that goes.
+        let isKnown = schedule.knowsMissingZone && provider is any ZoneObserver
+        if request.comparesWithState, !report.withoutZone.isEmpty, !isKnown {
             try await markPending(&report, work)
         }
         if request.mayWrite {
@@ -165,6 +170,7 @@ extension RecordReconciler {
             foreignChanges -= foreignChangesBefore
         }
         if request.bringsIntoStep { park(work, survey, report) }
+        if hasChangedZones { schedule.retryAllWithoutZone() }
     }
 
     private func performInZones(
@@ -238,11 +244,14 @@ extension RecordReconciler {
             stuck.formUnion(zone.plan?.held.flatMap(\.steps).map(\.key) ?? [])
             stuck.formUnion(zone.refused.keys)
         }
-        for (key, index) in work.pending {
+        let waiting = work.pending.keys.filter { key in
             // A record whose zone is not known waits, too.
-            let isClosed = survey.destinations[key].map(closed.contains) ?? true
-            if isClosed || stuck.contains(key) { parked[key] = index }
+            stuck.contains(key) || survey.destinations[key].map(closed.contains) ?? true
         }
+        schedule.recordAttempt(
+            at: work.pending.keys, index: work.index, stuck: Set(waiting),
+            unplaced: Set(waiting.filter { report.withoutZone[$0] != nil }),
+            isPlaced: { survey.destinations[$0] != nil })
     }
 
     /// Compares and writes one zone. Returns an error if no other zone should be tried.

@@ -148,14 +148,14 @@ package struct SigningService: Service {
         signers[apex] = nil
         let opened = try signing.keys.open(view.keys, of: apex)
         let (published, journal) = await stateStore.read {
-            ($0.zones.signed[apex]?.sets ?? [:], $0.zones.journals[apex])
+            ($0.zones.signed[apex]?.sets ?? RecordSetTable(), $0.zones.journals[apex])
         }
         // The horizon knows only what was replaced while the zone was signed, from level 8 on.
         let isKnown = view.caches != nil && view.isServed
         let formerTTL = isKnown ? nil : journal?.longestFormerTTLSeconds
         let zoneSigner = try ZoneSigner(
             apex: apex, policy: view.policy, keys: view.keys, opened: opened,
-            published: published, caches: view.caches, formerTTLSeconds: formerTTL ?? 0,
+            published: published.byKey, caches: view.caches, formerTTLSeconds: formerTTL ?? 0,
             atSeconds: seconds)
         let signer = CachedZoneSigner(zoneSigner, version: view.version, round: view.round)
         signers[apex] = signer

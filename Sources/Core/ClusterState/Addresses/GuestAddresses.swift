@@ -30,6 +30,21 @@ struct GuestAddresses: Sendable {
         return gone.isEmpty ? existing[address] : (existing[address] + gone).sorted()
     }
 
+    /// All guests that have an address in a network, living or not.
+    func guests(in pool: ClaimPool) -> Set<GuestID> {
+        Set(
+            [existing, missing, destroyed].flatMap { index in
+                index.numbers(in: pool.space).addresses(in: pool).flatMap { index[$0] }
+            })
+    }
+
+    /// The same for a prefix in whichever routing domain.
+    func guests(in prefix: CIDR) -> Set<GuestID> {
+        let domains = Set(
+            [existing, missing, destroyed].flatMap(\.usedSpaces).map(\.routingDomain))
+        return domains.reduce(into: []) { $0.formUnion(guests(in: ClaimPool(prefix, in: $1))) }
+    }
+
     /// Records that a guest came, changed or was removed.
     mutating func replace(_ former: GuestEntry?, with entry: GuestEntry?, as id: GuestID) {
         let before = former?.usedAddresses ?? []

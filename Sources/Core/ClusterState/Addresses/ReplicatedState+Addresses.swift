@@ -13,6 +13,15 @@ extension ReplicatedState {
         guestAddresses.existing[address]
     }
 
+    /// The guests, living or not, that have an address in a prefix or are published with one there,
+    /// in whichever routing domain.
+    package func guests(withAddressesIn prefix: CIDR) -> Set<GuestID> {
+        let seen = settings.naming.selection.translations.filter {
+            $0.published.contains(prefix) || prefix.contains($0.published)
+        }.map(\.seen)
+        return ([prefix] + seen).reduce(into: []) { $0.formUnion(guestAddresses.guests(in: $1)) }
+    }
+
     /// The MAC addresses that an address is claimed or reserved for, sorted. An offer is made
     /// before it is known which interface gets the address, and does not count.
     func macAddresses(reservedFor address: ScopedAddress) -> [MACAddress] {
@@ -91,7 +100,7 @@ extension ReplicatedState {
     /// Rebuilds the derived address indexes after a snapshot was read, and clears change tracking.
     mutating func rebuildAddressIndexes() {
         clearChangedAddresses()
-        indexHostAddresses()
+        _ = indexHostAddresses()
         reserveClaimedPTRRecords()
     }
 
@@ -104,9 +113,10 @@ extension ReplicatedState {
         }
     }
 
-    /// Rebuilds the indexes of hosts' addresses, after the hosts or their links have changed.
-    mutating func indexHostAddresses() {
+    /// Rebuilds the indexes of hosts' addresses. Returns those that came, went or have another host.
+    private mutating func indexHostAddresses() -> Set<ScopedAddress> {
         let linked = links.values.map { ($0.node, $0.links.flatMap(\.addresses).map(\.address)) }
+        let former = hostAddresses
         hostAddresses = [:]
         for (name, addresses) in hosts.map({ ($0.name, $0.addresses) }) + linked {
             for address in addresses.map({ ScopedAddress($0) }) {
@@ -118,5 +128,12 @@ extension ReplicatedState {
         }
         otherHostAddresses = Dictionary(
             secondary.filter { hostAddresses[$0.0] == nil }, uniquingKeysWith: min)
+        return hostAddresses.keys(differentFrom: former)
+    }
+
+    /// Follows a change of the hosts or their links. IPAM servers give a host's address to no guest.
+    mutating func updateHostAddresses() {
+        let changed = indexHostAddresses()
+        if rules.derivesAffectedOnly { markPendingForIPAM(changed.flatMap(guests(using:))) }
     }
 }

@@ -76,7 +76,7 @@ package struct DeviceTable: Sendable {
     }
 
     /// Every address with a device, in no particular order.
-    package var addresses: [ScopedAddress] { index.all.map(\.key) }
+    package var addresses: [ScopedAddress] { index.addresses }
 
     /// The addresses of the devices whose MAC address meets a condition, in no particular order.
     package func addresses(ofMACs isWanted: (MACAddress) -> Bool) -> [ScopedAddress] {

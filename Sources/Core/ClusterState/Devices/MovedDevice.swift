@@ -15,7 +15,7 @@ package struct MovedDevice: Sendable {
 
     /// All such devices, sorted by their entries' addresses.
     package static func all(in state: ReplicatedState) -> [MovedDevice] {
-        state.entries.all.values.compactMap { MovedDevice($0, in: state) }
+        state.entries.all.values.filter { $0.mac != nil }.compactMap { MovedDevice($0, in: state) }
             .sorted { $0.entry.address < $1.entry.address }
     }
 

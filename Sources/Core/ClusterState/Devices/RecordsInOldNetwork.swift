@@ -18,7 +18,7 @@ package struct RecordsInOldNetwork: Sendable {
         for old in state.deviceStore.devices.networks.keys.sorted()
         where !hosted.contains(where: old.overlaps) {
             guard let new = newNetwork(of: old, among: hosted, in: state) else { continue }
-            for address in state.zones.statics.addresses.all.map(\.key)
+            for address in state.zones.statics.addresses.addresses
             where address.routingDomain == old.routingDomain && old.subnet.contains(address.address)
             {
                 let records = state.zones.statics.addresses[address].filter { $0.type == .a }

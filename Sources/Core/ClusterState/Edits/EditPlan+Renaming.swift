@@ -7,19 +7,20 @@ extension EditPlan {
     /// networks. One that is in use there stays as it is.
     ///
     /// - Parameter joined: the settings with the added networks.
+    /// - Parameter addresses: those of the entries that may move, sorted.
     /// - Parameter revision: the change that they undo. Older names did not come with it, so they
     ///   stay.
     init(
-        following joined: ClusterSettings, undoing revision: Revision? = nil,
-        _ state: ReplicatedState
+        following joined: ClusterSettings, at addresses: [ScopedAddress],
+        undoing revision: Revision? = nil, _ state: ReplicatedState
     ) {
         self.init(state)
-        guard state.rules.replay.keepsEntriesWhole, !state.entries.all.isEmpty else { return }
+        guard state.rules.replay.keepsEntriesWhole, !addresses.isEmpty else { return }
         var settings = joined.withRoutingDomains(from: state.sdn.layout)
         settings.naming.buildIndex()
         let isUndo = revision != nil
         let hosts = Set(state.hostNames(under: settings).map(\.name))
-        for var entry in state.manualEntries.sorted(by: { $0.address < $1.address }) {
+        for var entry in addresses.compactMap(state.manualEntry) {
             guard let name = entry.name, let change = DomainChange(of: entry, to: settings, state)
             else { continue }
             let renamed = { (name: DomainName, type: RecordType) -> DomainName? in

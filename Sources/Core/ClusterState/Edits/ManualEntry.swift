@@ -95,6 +95,11 @@ struct EntryTable: Sendable {
 
     func numbers(in space: AddressSpace) -> NumberRuns { numbers[space] ?? NumberRuns() }
 
+    /// The addresses of the entries in a network, sorted.
+    func addresses(in pool: ClaimPool) -> [ScopedAddress] {
+        numbers(in: pool.space).addresses(in: pool)
+    }
+
     /// `nil` removes the entry.
     mutating func put(_ entry: ManualEntry?, at address: ScopedAddress) {
         if let name = all[address]?.name {
@@ -115,11 +120,15 @@ extension ReplicatedState {
     /// The operator's entries, in no particular order.
     package var manualEntries: [ManualEntry] { entries.all.keys.compactMap(manualEntry) }
 
+    /// The entries that meet a condition with the names that they were given, whether or not they
+    /// still have those; in no particular order.
+    package func manualEntries(where isWanted: (ManualEntry) -> Bool) -> [ManualEntry] {
+        entries.all.values.filter(isWanted).map(\.address).compactMap(manualEntry)
+    }
+
     /// The operator's entries in a network, in no particular order.
     package func manualEntries(in pool: ClaimPool) -> [ManualEntry] {
-        entries.all.keys.filter {
-            $0.routingDomain == pool.routingDomain && pool.subnet.contains($0.address)
-        }.compactMap(manualEntry)
+        entries.addresses(in: pool).compactMap(manualEntry)
     }
 
     /// The address of another entry with the same MAC address and IP version.
@@ -193,7 +202,17 @@ extension ReplicatedState {
     /// The entries whose record was removed or has lost their address, with their former names; in
     /// no particular order.
     package var entriesWithoutRecord: [ManualEntry] {
-        entries.all.values.filter { $0.name != nil && manualEntry(at: $0.address)?.name == nil }
+        entries.all.values.filter(lacksRecord)
+    }
+
+    /// The same for the entries that were given one of these names.
+    package func entriesWithoutRecord(named names: Set<DomainName>) -> [ManualEntry] {
+        names.flatMap(entries.named).filter(lacksRecord)
+    }
+
+    private func lacksRecord(_ entry: ManualEntry) -> Bool {
+        guard let key = entry.recordKey else { return false }
+        return zones.statics.sets[key]?.data.contains(entry.address.address.octets) != true
     }
 
     /// Whether an entry fits a guest, also by a name that the guest does not have from Proxmox.

@@ -280,7 +280,8 @@ extension ReplicatedState {
                 steps: steps, isUndone: message.isUndone,
                 undoneOrder: message.hasUndoneOrder ? message.undoneOrder : nil,
                 zoneChange: message.hasZoneChange
-                    ? try ZoneChangeRecord(message.zoneChange, after: nil) : nil,
+                    ? try ZoneChangeRecord(message.zoneChange, after: nil, beside: StaticRecords())
+                    : nil,
                 hostDomain: message.hasHostDomain
                     ? try FieldReading.name(message.hostDomain, "revision.host_domain") : nil,
                 laterIrreversibleRequest: message.hasLaterRequest ? message.laterRequest : nil))

@@ -7,19 +7,20 @@ extension ZoneChangeRecord {
     /// Decodes one piece of a zone's undo data, which a snapshot may split over several records.
     ///
     /// - Parameter earlier: what the pieces before said; `nil` for the first.
+    /// - Parameter statics: the sets of the snapshot, whose names are shared to save memory.
     init(
-        _ message: MessageZoneChangeRecord, after earlier: ZoneChangeRecord?
+        _ message: MessageZoneChangeRecord, after earlier: consuming ZoneChangeRecord?,
+        beside statics: StaticRecords
     ) throws(ClusterStateError) {
-        self.init(
+        let first = ZoneChangeRecord(
             formerZone: message.hasFormerZone ? try StaticZone(message.formerZone) : nil,
             newZone: message.hasPresentZone ? try StaticZone(message.presentZone) : nil,
-            formerSets: earlier?.formerSets ?? [], version: message.version,
-            seconds: message.seconds,
-            isUndo: message.isUndo)
-        for message in message.formers { formerSets.append(try FormerSet(message)) }
-        leases = earlier?.leases ?? []
+            version: message.version, seconds: message.seconds, isUndo: message.isUndo)
+        self = (consume earlier) ?? first
+        for message in message.formers {
+            formerSets.append(try FormerSet(message, beside: statics))
+        }
         for step in message.leases { leases.append(try EditStep(step, cluster: nil)) }
-        sideEffects = earlier?.sideEffects ?? []
         for step in message.followed { sideEffects.append(try EditStep(step, cluster: nil)) }
     }
 
@@ -43,10 +44,13 @@ extension ZoneChangeRecord {
 }
 
 extension ZoneChangeRecord.FormerSet {
-    fileprivate init(_ message: MessageZoneChangeRecord.Former) throws(ClusterStateError) {
+    fileprivate init(
+        _ message: MessageZoneChangeRecord.Former, beside statics: StaticRecords
+    ) throws(ClusterStateError) {
         let field = "zone_change.formers"
+        let key = try FieldReading.key(message.set.key, field)
         self.init(
-            key: try FieldReading.key(message.set.key, field),
+            key: statics.sets[key]?.key ?? key,
             set: message.set.data.isEmpty ? nil : try RecordSet(message.set, field),
             comment: message.comment, wasRemoved: message.isGone)
     }

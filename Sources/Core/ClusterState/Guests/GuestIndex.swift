@@ -11,8 +11,23 @@ package struct GuestIndex: Sendable {
     /// For each address, the guests whose `GuestHistory` mentions it.
     private(set) var byFormerAddress: [ScopedAddress: Set<GuestID>] = [:]
 
-    /// Updates all indexes but `byVMID` after a guest was added, changed or removed.
+    /// The guests that are not `GuestEntry.isOrdinary`.
+    var unusual: Set<GuestID> = []
+    /// How many guests exist and run.
+    package private(set) var runningCount = 0
+    /// How many NICs each bridge has by the guests' configurations.
+    private(set) var bridgeCounts: [Bridge: Int] = [:]
+
+    /// A bridge of one host.
+    struct Bridge: Hashable {
+        let node: String
+        let bridge: String
+    }
+
+    /// Updates all indexes but `byVMID` and `unusual` after a guest was added, changed or removed.
     mutating func replace(_ former: GuestEntry?, with entry: GuestEntry?, as id: GuestID) {
+        if let former { count(former, by: -1) }
+        if let entry { count(entry, by: 1) }
         if former?.history != entry?.history {
             for address in former?.history.rememberedAddresses ?? [] {
                 byFormerAddress.remove(id, at: address)
@@ -31,6 +46,13 @@ package struct GuestIndex: Sendable {
         for mac in former?.guest.interfaces.compactMap(\.mac) ?? [] { byMAC.remove(id, at: mac) }
         for mac in entry?.guest.interfaces.compactMap(\.mac) ?? [] {
             byMAC[mac, default: []].insert(id)
+        }
+    }
+
+    private mutating func count(_ entry: GuestEntry, by change: Int) {
+        if entry.goneAtSeconds == nil, entry.guest.runState == .running { runningCount += change }
+        for bridge in entry.guest.interfaces.compactMap(\.bridge) {
+            bridgeCounts.add(change, to: Bridge(node: entry.guest.node, bridge: bridge))
         }
     }
 }

@@ -135,6 +135,7 @@ extension ReplicatedState {
         orphanAliases(of: id)
         setGuest(nil, as: id)
         dueSeconds[id] = nil
+        guestIndex.unusual.remove(id)
         if guestIndex.byVMID[id.vmid] == id {
             guestIndex.byVMID[id.vmid] = nil
             mutes.end(of: id.vmid)
@@ -164,6 +165,11 @@ extension ReplicatedState {
             resolvers.trackDomainChange(guests[id], to: entry, under: settings.naming)
         }
         setGuest(entry, as: id)
+        if entry.isOrdinary(claiming: claims) {
+            guestIndex.unusual.remove(id)
+        } else {
+            guestIndex.unusual.insert(id)
+        }
         if isRestored {
             zones.restoreClaims(claims, of: id)
         } else {

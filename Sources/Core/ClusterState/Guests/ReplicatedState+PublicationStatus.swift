@@ -49,6 +49,13 @@ extension ReplicatedState {
         return isShared ? nil : reason
     }
 
+    /// The guest that is published with a name, or with the address of a reverse name; of several,
+    /// the last.
+    package func guest(publishedAt name: DomainName) -> GuestID? {
+        zones.claims(at: name).filter { withholdingReason(for: $0.claim, of: $0.guest) == nil }
+            .map(\.guest).max()
+    }
+
     /// Whether a guest has a name in DNS.
     package func hasName(_ id: GuestID) -> Bool {
         zones.hasName(id) || !entriesPublishing(for: id).isEmpty

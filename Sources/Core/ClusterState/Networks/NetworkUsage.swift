@@ -139,24 +139,24 @@ extension ReplicatedState {
         func add(_ addresses: some Sequence<ScopedAddress>) {
             found.formUnion(addresses.lazy.filter { !$0.address.isLinkLocal }.filter(isWanted))
         }
-        add(guestAddresses.existing.all.lazy.map(\.key))
-        add(guestAddresses.missing.all.lazy.map(\.key))
-        add(guestAddresses.atNextStart.all.lazy.map(\.key))
-        add(guestAddresses.destroyed.all.lazy.map(\.key))
+        add(guestAddresses.existing.addresses)
+        add(guestAddresses.missing.addresses)
+        add(guestAddresses.atNextStart.addresses)
+        add(guestAddresses.destroyed.addresses)
         add(claims.lazy.map(\.scopedAddress))
         add(entries.all.keys)
-        add(zones.statics.addresses.all.lazy.map(\.key))
-        add(zones.provisioned.addresses.all.lazy.map(\.key))
-        add(zones.provisioned.keyed.addresses.all.lazy.map(\.key))
+        add(zones.statics.addresses.addresses)
+        add(zones.provisioned.addresses.addresses)
+        add(zones.provisioned.keyed.addresses.addresses)
         add(deviceStore.devices.addresses)
         add(deviceStore.behindGuests.addresses)
         for family in [AddressFamily.ipv4, .ipv6] {
-            let heard = addressTable.heardAddresses(of: family).all.lazy.map(\.key)
+            let heard = addressTable.heardAddresses(of: family).addresses
             add(heard.filter { $0.address.family == family })
         }
         add(hostAddresses.keys)
         add(otherHostAddresses.keys)
-        add(sdn.addresses.all.lazy.map(\.key).filter(addressTable.hasSDNEntry))
+        add(sdn.addresses.addresses.filter(addressTable.hasSDNEntry))
         add(guestAddresses.gatewayCounts.keys)
         add(links.values.flatMap(\.routers).map { ScopedAddress($0) })
         for network in configuredNetworks.all + sdn.networks {

@@ -14,11 +14,14 @@ package struct PartialLosses: Sendable {
     ///
     /// - Parameter state: before the change.
     package init(by change: NetworkChange, in state: ReplicatedState) {
-        let naming = state.configuredSettings.applying(change).withAddedNetworksMerged.naming
+        let settings = state.configuredSettings.applying(change).withAddedNetworksMerged
+        let naming = settings.naming
         guard naming != state.settings.naming else { return }
-        for (id, entry) in state.guests where entry.goneAtSeconds == nil {
+        for id in SettingsReach(of: settings, in: state).guests {
             let before = state.zones.hostClaims(of: id)
-            guard before.count > 1 else { continue }
+            guard before.count > 1, let entry = state.guests[id], entry.goneAtSeconds == nil else {
+                continue
+            }
             let after = entry.publication(under: naming, state.rules).claims.filter(\.isHost)
             let lost = before.filter { name, address in
                 let kept = after.filter { $0.name == name }

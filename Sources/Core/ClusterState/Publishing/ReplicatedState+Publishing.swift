@@ -25,6 +25,18 @@ extension ReplicatedState {
         return wanted
     }
 
+    /// Some of the `wantedSets` at and below a name, no more than `limit`.
+    package func wantedSets(
+        for provider: String, below name: DomainName, upTo limit: Int
+    ) -> [RecordSetKey: RecordSet] {
+        let around = zones.apex(of: name)
+        let inside = zones.zones.values.filter { $0.apex.isAtOrBelow(name) || $0.apex == around }
+        let sets = inside.lazy.flatMap(\.sets).filter { $0.key.owner.isAtOrBelow(name) }
+        return sets.prefix(limit).reduce(into: [:]) { wanted, set in
+            wanted[set.key] = wantedSet(set.key, for: provider)
+        }
+    }
+
     /// One record set as it should be at a provider; `nil` if it should not be there. Without
     /// `provider`, as it is for one that gets everything.
     package func wantedSet(_ key: RecordSetKey, for provider: String? = nil) -> RecordSet? {

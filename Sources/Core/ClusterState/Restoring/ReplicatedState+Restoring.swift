@@ -44,8 +44,8 @@ extension ReplicatedState {
     /// backup lacks. Those of the backup are accepted, so that a restore can be repeated.
     package func refusal(ofRestoring backup: ReplicatedState) -> Refusal? {
         let statics = backup.zones.statics
-        let notInBackup = zones.statics.sets.filter { statics.sets[$0.key] != $0.value }
-        if let key = notInBackup.keys.min() { return .ownRecords(key) }
+        let notInBackup = zones.statics.sets.sets(differentFrom: statics.sets)
+        if let key = notInBackup.map(\.key).min() { return .ownRecords(key) }
         if let apex = zones.statics.zones.keys.filter({ statics.zones[$0] == nil }).min() {
             return .ownZone(apex)
         }
@@ -193,11 +193,10 @@ extension ReplicatedState {
             // An undo leaves alone what was edited after the change.
             let apex = place.outer ?? zones.apex(of: place.key.owner)
             let isLater = apex.flatMap(undoableVersion).map { note.version > $0 } ?? true
-            let set = zones.statics[place]
             staticIndex.put(
                 StaticNote(
                     comment: note.comment, node: note.node, seconds: note.seconds,
-                    version: isLater ? index : index - 1), set, at: place, over: set)
+                    version: isLater ? index : index - 1), at: place)
         }
         for apex in staticIndex.zoneChanges.keys {
             staticIndex.zoneChanges[apex]?.version = index - 1

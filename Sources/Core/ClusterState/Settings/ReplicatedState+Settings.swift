@@ -84,7 +84,8 @@ extension ReplicatedState {
         } catch {
             return (.refused(.settingsUnusable(error)), [])
         }
-        let losses = mayWait ? lostNames(under: new.withAddedNetworksMerged, resolved) : [:]
+        let reach = SettingsReach(of: new.withAddedNetworksMerged, in: self)
+        let losses = mayWait ? lostNames(under: new.withAddedNetworksMerged, resolved, reach) : [:]
         lastSettingsVersion += 1
         guard losses.isEmpty else {
             let pending = PendingSettings(
@@ -97,7 +98,7 @@ extension ReplicatedState {
         }
         pendingSettings = nil
         return activateSettings(
-            new, resolved, version: lastSettingsVersion, as: change, undoing: revision)
+            new, resolved, reach, version: lastSettingsVersion, as: change, undoing: revision)
     }
 
     /// Puts the pending settings in force, or drops them.
@@ -108,8 +109,10 @@ extension ReplicatedState {
         pendingSettings = nil
         guard isApproved else { return (.done, []) }
         do {
-            let resolved = try pending.settings.withAddedNetworksMerged.resolvedZones(by: rules)
-            return activateSettings(pending.settings, resolved, version: version, as: .approved)
+            let joined = pending.settings.withAddedNetworksMerged
+            return activateSettings(
+                pending.settings, try joined.resolvedZones(by: rules),
+                SettingsReach(of: joined, in: self), version: version, as: .approved)
         } catch {
             return (.refused(.settingsUnusable(error)), [])
         }
@@ -117,49 +120,60 @@ extension ReplicatedState {
 
     /// Puts settings in force, and updates the entries, claims, zones and pending writes to match.
     private mutating func activateSettings(
-        _ new: ClusterSettings, _ resolved: ZoneSettings, version: UInt64,
-        as change: SettingsChange,
-        undoing revision: Revision? = nil
+        _ new: ClusterSettings, _ resolved: ZoneSettings, _ reach: SettingsReach, version: UInt64,
+        as change: SettingsChange, undoing revision: Revision? = nil
     ) -> CommandResult {
         let former = settings.providers
+        let formerServers = settings.ipamServers
         let formerPTRs = translatedPTRKeys(affectedBy: new.withAddedNetworksMerged.providers)
         requireApprovalOfAddedZones(under: new)
         markLeavingZones(under: new, resolved)
         let formerNetworks = settings.networks + sdn.networks
-        applySideEffects(
-            EditPlan(following: new.withAddedNetworksMerged, undoing: revision, self).steps, by: nil
-        )
+        let renamings = EditPlan(
+            following: new.withAddedNetworksMerged, at: reach.entries, undoing: revision, self
+        ).steps
+        applySideEffects(renamings, by: nil)
         updateHostDomain(under: new.withAddedNetworksMerged)
         configuredSettings = new
         moveClaims(since: formerNetworks)
         settingsVersion = version
         syncIPAMLedgers()
         // The settings decide which guests IPAM servers show, and with which names.
-        markPendingForIPAM(guests.keys)
-        let changes = rederive(resolved, after: change)
+        markPendingForIPAM(
+            settings.ipamServers == formerServers ? reach.guests : Array(guests.keys))
+        let changes = rederive(resolved, reach, after: change)
         markViewsPending(since: former)
         markFormerPTRsPending(formerPTRs)
         for name in settings.providers.keys.sorted() { pruneLeavingZones(at: name) }
         return (.settings(version: version, heldNames: 0), changes)
     }
 
-    /// Derives every zone again.
-    mutating func rederive() -> [ZoneChange] { rederive(resolvedSettings) }
+    /// Derives every guest and zone again.
+    mutating func rederive() -> [ZoneChange] {
+        rederive(resolvedSettings, SettingsReach(allOf: self))
+    }
 
-    private mutating func rederive(_ resolved: ZoneSettings, after change: SettingsChange? = nil)
-        -> [ZoneChange]
-    {
-        for id in guests.keys.sorted() {
+    /// Replaces the hosts, and updates the zones to match.
+    mutating func setHosts(_ reported: [Host]) -> [ZoneChange] {
+        hosts = mergedHosts(reported)
+        forgetLinksOfFormerHosts()
+        return rederive(resolvedSettings, SettingsReach(of: settings, in: self))
+    }
+
+    private mutating func rederive(
+        _ resolved: ZoneSettings, _ reach: SettingsReach, after change: SettingsChange? = nil
+    ) -> [ZoneChange] {
+        for id in reach.guests {
             deriveClaims(id)
         }
         updateFallbackNames()
-        indexHostAddresses()
+        updateHostAddresses()
         processChangedAddresses()
         reassignStaticsToZones(under: resolved)
         let before = zones.zones
         let changes = zones.configure(
             resolved, hosts: hostNames(under: settings),
-            after: change, atSeconds: clockSeconds)
+            after: change, deriving: reach.extent, atSeconds: clockSeconds)
         markPending(changes, since: before)
         return changes
     }
@@ -214,69 +228,7 @@ extension ReplicatedState {
     }
 }
 
-// MARK: - Names that would go
-
-extension ReplicatedState {
-    /// The published names that other settings would remove, by zone.
-    private func lostNames(
-        under new: ClusterSettings, _ resolved: ZoneSettings
-    ) -> [DomainName: [DomainName]] {
-        guard zones.zones.values.contains(where: { $0.hasNames }) else { return [:] }
-        let rules = rules
-        var trial = ZoneSet()
-        var regrouped = zones
-        for (key, set) in EditPlan(following: new, self).records {
-            regrouped.setStatic(set, at: key)
-        }
-        for move in zones.staticMoves(under: resolved) { regrouped.moveSet(move) }
-        trial.adopt(regrouped.statics)
-        if rules.replay.guardsDerivedNames { trial.adopt(zones.provisioned) }
-        for (id, var entry) in guests {
-            let claims = entry.deriveClaims(
-                under: new.naming, rules, nowSeconds: clockSeconds, order: order)
-            trial.setClaims(claims, of: id)
-        }
-        trial.restore(resolved, hosts: hostNames(under: new))
-        let kept = trial.zones.values.reduce(into: Set<DomainName>()) { names, zone in
-            names.formUnion(zone.names)
-        }.union(defaultZoneHostNames).union(rules.replay.guardsDerivedNames ? [] : derivedNames)
-        return zones.zones.filter { $0.key != zones.catalog }.compactMapValues { zone in
-            var lost = zone.names.subtracting(kept).subtracting(
-                zones.placeholderNames(in: zone.apex))
-            // The brake cannot go on holding a guest's name whose zone leaves.
-            lost.subtract(
-                zones.heldNames(in: zone.apex).filter {
-                    rules.replay.chargesOwnRemovals
-                        && (trial.zones[zone.apex] != nil || zones.address(ofPointer: $0) != nil)
-                })
-            return lost.isEmpty ? nil : lost.sorted()
-        }
-    }
-}
-
-extension ReplicatedState {
-    /// The names of the hosts in the zone that exists before anybody configures networks or a
-    /// domain. Nobody chose them, so they go without approval.
-    private var defaultZoneHostNames: Set<DomainName> {
-        guard rules.replay.letsFirstZoneGo, settings.naming.mappings.isEmpty,
-            let privateUse = DomainName("internal")
-        else { return [] }
-        let names = hostNames(under: settings).map(\.name)
-        return Set(names.filter { $0.isAtOrBelow(privateUse) })
-    }
-
-    /// The published names, reverse ones too, of the guests whose own name is derived.
-    private var derivedNames: Set<DomainName> {
-        let derived = guests.filter { _, entry in
-            entry.publication(under: settings.naming, rules).claims.contains {
-                guard case .host(_, _, _, let evidence) = $0 else { return false }
-                return evidence.nameOrigin == .derived
-            }
-        }
-        let names = zones.zones.values.flatMap(\.names)
-        return Set(names.filter { zones.occupants(of: $0).contains { derived[$0] != nil } })
-    }
-}
+// MARK: - Settings that wait
 
 extension ReplicatedState {
     /// The names that guests and entries with these names would get by the settings that wait for
@@ -284,8 +236,8 @@ extension ReplicatedState {
     package func pendingRenames(of names: Set<DomainName>) -> [DomainName: DomainName] {
         guard let new = pendingSettings?.settings.withAddedNetworksMerged else { return [:] }
         var renames: [DomainName: DomainName] = [:]
-        for (next, key) in EditPlan(following: new, self).renamedFrom
-        where names.contains(key.owner) {
+        let renaming = EditPlan(following: new, at: SettingsReach(of: new, in: self).entries, self)
+        for (next, key) in renaming.renamedFrom where names.contains(key.owner) {
             renames[key.owner] = next.owner
         }
         for (id, entry) in guests where entry.nameStamps.keys.contains(where: names.contains) {

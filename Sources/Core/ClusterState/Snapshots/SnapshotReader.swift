@@ -19,12 +19,11 @@ package struct SnapshotReader {
     /// The provider that the next pending record sets belong to.
     private var provider: String?
     private var hasEnded = false
-    private var staticZones: [DomainName: StaticZone] = [:]
     private var signed: [DomainName: SignedZone] = [:]
     /// The signed zone that the next signed sets belong to.
     private var signedApex: DomainName?
     private var provisioned = ProvisionedRecords()
-    private var statics: [(set: RecordSet, outer: DomainName?, note: StaticNote)] = []
+    private var statics = StaticRecords()
     private let replayRules: ((UInt32) -> ReplayRules)?
 
     /// - Parameter replayRules: gives the rules for a snapshot below `knownLevels`, which is
@@ -66,7 +65,7 @@ package struct SnapshotReader {
         else { throw .invalidValue(field: "snapshot.providers") }
         let resolved = try FieldReading.require(
             try? state.settings.resolvedZones(by: state.rules), "snapshot.settings")
-        state.restore(statics, zones: staticZones)
+        state.zones.adopt(statics)
         state.zones.adopt(signed)
         state.updateACMEKeys()
         state.zones.adopt(provisioned)
@@ -138,7 +137,7 @@ extension SnapshotReader {
             state.formerProviders[ledger.name] = try ProviderLedger(ledger)
         case .staticZone(let message):
             let apex = try FieldReading.name(message.apex, "static_zone.apex")
-            staticZones[apex] = try StaticZone(message)
+            statics.zones[apex] = try StaticZone(message)
         case .statics(let message): for entry in message.entries { try load(entry) }
         case .stage(let message): try load(message)
         case .signedZone(let message):
@@ -200,19 +199,24 @@ extension SnapshotReader {
 
     private mutating func load(_ entry: MessageStaticEntry) throws(ClusterStateError) {
         let outer = entry.hasOuter ? try FieldReading.name(entry.outer, "static_entry.outer") : nil
-        statics.append((try RecordSet(entry.set, "static_entry.set"), outer, StaticNote(entry)))
+        let set = try RecordSet(entry.set, "static_entry.set")
+        let staticKey = StaticKey(set.key, outer: outer)
+        state.staticIndex.put(StaticNote(entry), at: staticKey)
+        statics.replace(staticKey, with: set)
     }
 
     private mutating func load(_ message: MessageZoneChangeRecord) throws(ClusterStateError) {
         let apex = try FieldReading.name(message.apex, "zone_change.apex")
         let change = state.staticIndex.zoneChanges.removeValue(forKey: apex)
-        state.staticIndex.zoneChanges[apex] = try ZoneChangeRecord(message, after: change)
+        state.staticIndex.zoneChanges[apex] = try ZoneChangeRecord(
+            message, after: consume change, beside: statics)
     }
 
     private mutating func load(_ message: MessageSignedSets) throws(ClusterStateError) {
         guard let signedApex else { throw .invalidValue(field: "snapshot.signed_sets") }
         for set in try RecordSet.signedSets(message.sets, "signed_sets.sets") {
-            guard signed[signedApex]?.restore(set, in: signedApex) ?? false else {
+            let shared = set.sharingMemory(with: statics.sets(at: set.key.owner))
+            guard signed[signedApex]?.restore(shared, in: signedApex) ?? false else {
                 throw .invalidValue(field: "signed_sets.sets")
             }
         }

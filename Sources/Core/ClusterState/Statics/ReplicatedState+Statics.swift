@@ -16,7 +16,8 @@ extension ReplicatedState {
 
     /// The static sets in one zone, in no particular order.
     package func staticSets(in apex: DomainName) -> [RecordSet] {
-        zones.statics.sets.values.filter { zones.apex(of: $0.key.owner) == apex }
+        zones.statics.owners(below: [apex]).filter { zones.apex(of: $0) == apex }
+            .flatMap(zones.statics.sets)
             + (zones.statics.cuts[apex] ?? [:]).values
     }
 
@@ -26,12 +27,12 @@ extension ReplicatedState {
         let isInParentZone = { (name: DomainName) in
             !rules.replay.separatesZones || zones.apex(of: name) == zones.apex(of: apex)
         }
-        return zones.statics.sets.values.filter { set in
+        return zones.statics.owners(below: [apex]).flatMap(zones.statics.sets).filter { set in
             let key = set.key
             // DS records stay with the delegation, in the zone around.
             let isDelegationSigner =
                 rules.replay.separatesZones && key == RecordSetKey(owner: apex, type: .ds)
-            return key.owner.isAtOrBelow(apex) && !isDelegationSigner && isInParentZone(key.owner)
+            return !isDelegationSigner && isInParentZone(key.owner)
         }
     }
 
@@ -174,7 +175,7 @@ extension ReplicatedState {
         }
         let note = StaticNote(
             comment: comment, node: node, seconds: clockSeconds, version: index)
-        staticIndex.put(note, set, at: staticKey, over: former)
+        staticIndex.put(set == nil ? nil : note, at: staticKey)
         staticIndex.version = index
         zones.setStatic(set, at: staticKey)
         if ReassignedName.recordTypes.contains(staticKey.key.type) {
@@ -324,12 +325,9 @@ extension ReplicatedState {
     mutating func reassignStaticsToZones(under resolved: ZoneSettings) {
         let moves = zones.staticMoves(under: resolved)
         for move in moves {
-            guard let set = zones.statics[move.source], let note = staticIndex.notes[move.source]
-            else { continue }
-            if !move.isCopy { staticIndex.put(nil, nil, at: move.source, over: set) }
-            if let target = move.target {
-                staticIndex.put(note, set, at: target, over: zones.statics[target])
-            }
+            guard let note = staticIndex.notes[move.source] else { continue }
+            if !move.isCopy { staticIndex.put(nil, at: move.source) }
+            if let target = move.target { staticIndex.put(note, at: target) }
             zones.moveSet(move)
         }
     }
@@ -348,27 +346,8 @@ extension ReplicatedState {
         let before = zones.zones
         let changes = zones.configure(
             resolved, hosts: hostNames(under: settings), isOperators: true,
-            atSeconds: clockSeconds)
+            deriving: rebuildExtent, atSeconds: clockSeconds)
         markPending(changes, since: before)
         return changes
-    }
-}
-
-// MARK: - Snapshots
-
-extension ReplicatedState {
-    /// Loads the static records and zones of a snapshot.
-    mutating func restore(
-        _ entries: [(set: RecordSet, outer: DomainName?, note: StaticNote)],
-        zones: [DomainName: StaticZone]
-    ) {
-        var statics = StaticRecords()
-        statics.zones = zones
-        for (set, outer, note) in entries {
-            let staticKey = StaticKey(set.key, outer: outer)
-            staticIndex.put(note, set, at: staticKey, over: nil)
-            statics.replace(staticKey, with: set)
-        }
-        self.zones.adopt(statics)
     }
 }

@@ -5,14 +5,38 @@ import Zones
 
 /// Who added a static record set, when and why.
 package struct StaticNote: Hashable, Sendable {
+    /// Stored out of line, so that all sets of an import share one note.
+    private indirect enum Storage: Hashable {
+        case values(Values)
+    }
+
+    private struct Values: Hashable {
+        let comment: String
+        let node: NodeID?
+        let seconds: UInt64
+        let version: UInt64
+    }
+
+    private let storage: Storage
+
+    init(comment: String, node: NodeID?, seconds: UInt64, version: UInt64) {
+        storage = .values(Values(comment: comment, node: node, seconds: seconds, version: version))
+    }
+
+    private var values: Values {
+        switch storage {
+        case .values(let values): values
+        }
+    }
+
     /// The operator's comment.
-    package let comment: String
+    package var comment: String { values.comment }
     /// The node that proposed it; `nil` outside a log.
-    package let node: NodeID?
+    package var node: NodeID? { values.node }
     /// When the set was written, in seconds since 1970.
-    package let seconds: UInt64
+    package var seconds: UInt64 { values.seconds }
     /// The index of the command that last changed the set.
-    package let version: UInt64
+    package var version: UInt64 { values.version }
 
     /// The longest comment, in octets.
     package static let commentLimitOctets = 200
@@ -49,24 +73,21 @@ struct StaticIndex: Sendable {
     var stagedImports: [UInt64: StagedImport] = [:]
     /// The changes of zones that can be undone, by zone.
     var zoneChanges: [DomainName: ZoneChangeRecord] = [:]
-    /// The sum of the hashes of all sets with their notes.
-    private(set) var digest = Digest128()
+    /// The note that was put last, which an equal one shares its memory with.
+    private var latestNote: StaticNote?
 
-    /// Records that a set at a place is put, replaced or removed.
-    mutating func put(
-        _ note: StaticNote?, _ set: RecordSet?, at staticKey: StaticKey, over former: RecordSet?
-    ) {
-        if let former, let known = notes[staticKey] {
-            digest.subtract(Self.digest(of: former, known, at: staticKey))
-        }
-        notes[staticKey] = set == nil ? nil : note
-        if let set, let note { digest.add(Self.digest(of: set, note, at: staticKey)) }
+    /// Stores the note of a set; `nil` if the set is removed.
+    mutating func put(_ note: StaticNote?, at staticKey: StaticKey) {
+        if let note, note != latestNote { latestNote = note }
+        notes[staticKey] = note == nil ? nil : latestNote
     }
 
-    private static func digest(
-        of set: RecordSet, _ note: StaticNote, at staticKey: StaticKey
-    ) -> Digest128 {
-        Digest128(hashing: Wire.encode(note.message(for: set, at: staticKey)))
+    /// The sum of the hashes of all sets with their notes.
+    func digest(of statics: StaticRecords) -> Digest128 {
+        notes.reduce(into: Digest128()) { digest, note in
+            guard let set = statics[note.key] else { return }
+            digest.add(Digest128(hashing: Wire.encode(note.value.message(for: set, at: note.key))))
+        }
     }
 
     /// When the next import has taken too long, in seconds since 1970.

@@ -12,7 +12,7 @@ extension ReplicatedState {
             return .dropped(reports: 1)
         }
         self.links[links.node] = links
-        indexHostAddresses()
+        updateHostAddresses()
         return .done
     }
 

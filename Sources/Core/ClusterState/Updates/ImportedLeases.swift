@@ -88,7 +88,7 @@ package struct ImportedLeases {
         var result = Handover(
             rest: file.filter { given[$0.key.owner] == nil || !$0.isLeasePart },
             forbidden: byName.keys.filter { given[$0] == nil })
-        let pointers = zones.statics.sets.values.filter {
+        let pointers = zones.statics.sets.filter {
             $0.pointee.flatMap { given[$0] } != nil && pointsToLease($0)
         }
         for name in pointers.map(\.key.owner).sorted() where !name.isAtOrBelow(apex) {

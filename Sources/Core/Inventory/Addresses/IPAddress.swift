@@ -25,6 +25,9 @@ package enum IPAddress: Hashable, Comparable, Sendable {
         }
     }
 
+    /// The same for record data. Other modules would call the generic one unspecialised.
+    package init?(recordData: [UInt8]) { self.init(octets: recordData) }
+
     /// The version of IP that the address belongs to.
     package var family: AddressFamily {
         switch self {

@@ -23,6 +23,11 @@ package struct RoutingDomain: Hashable, Sendable {
         self.init(String(name.map { Self(String($0)) == nil ? "-" : $0 }))
     }
 
+    /// Nearly all addresses are in `global`, whose name is not worth hashing.
+    package func hash(into hasher: inout Hasher) {
+        if name != "global" { hasher.combine(name) }
+    }
+
     /// Creates a domain from a name that is known to be valid.
     private init(known name: String) {
         self.name = name

@@ -5,12 +5,16 @@ package struct DomainName: Hashable, Sendable {
     /// Wire form without compression: each label behind its length, the root's zero last;
     /// 1...255 octets, letters in lower case.
     package let wire: [UInt8]
+    /// A hash of `wire`, which differs from process to process. Names are looked up and compared
+    /// far more often than they are made.
+    package let storedHash: UInt32
 
     /// The root, ".".
     package static let root = DomainName(checked: [0])
 
     private init(checked wire: [UInt8]) {
         self.wire = wire
+        storedHash = Self.hash(of: wire)
     }
 
     /// Reads and checks wire form. `nil` if a label is too long, the name is too long, a
@@ -33,7 +37,7 @@ package struct DomainName: Hashable, Sendable {
         guard offset == wire.count - 1 else { return nil }
         // Length octets are below 64 and thus no letters.
         let isLowercase = wire.allSatisfy { $0 == $0.asciiLowercased }
-        self.wire = isLowercase ? wire : wire.map(\.asciiLowercased)
+        self.init(checked: isLowercase ? wire : wire.map(\.asciiLowercased))
     }
 
     /// A label in front of a name: `web1` and `example.com.` give `web1.example.com.`. `nil` if the
@@ -47,15 +51,15 @@ package struct DomainName: Hashable, Sendable {
         wire.append(UInt8(label.count))
         for octet in label { wire.append(octet.asciiLowercased) }
         wire += parent.wire
-        self.wire = wire
+        self.init(checked: wire)
     }
 
     /// Reads presentation form (RFC 1035 section 5.1): labels between dots, `\DDD` and `\X` for
     /// octets that are special; the dot at the end may be missing. Octets outside printable ASCII
     /// must be escaped. `nil` for anything that is not a name, the empty text included.
     package init?(_ text: some StringProtocol) {
-        guard let wire = DomainNameText.wire(of: text) else { return nil }
-        self.wire = wire
+        guard let wire = DomainNameText.wire(of: String(text)) else { return nil }
+        self.init(checked: wire)
     }
 
     /// The labels, first to last, without the root's.
@@ -87,6 +91,15 @@ package struct DomainName: Hashable, Sendable {
         return DomainName(checked: Array(wire[(1 + Int(wire[0]))...]))
     }
 
+    /// This name or the ancestor that has this length in wire form; `nil` if none has.
+    package func suffix(octets count: Int) -> DomainName? {
+        let excess = wire.count - count
+        guard excess > 0 else { return excess == 0 ? self : nil }
+        var offset = 0
+        while offset < excess { offset += 1 + Int(wire[offset]) }
+        return offset == excess && count > 0 ? DomainName(checked: Array(wire[offset...])) : nil
+    }
+
     /// The names above this one, from its parent to the root.
     package var ancestors: DropFirstSequence<UnfoldFirstSequence<DomainName>> {
         selfAndAncestors.dropFirst()
@@ -100,13 +113,14 @@ package struct DomainName: Hashable, Sendable {
     /// Whether this name is `ancestor` or lies below it.
     package func isAtOrBelow(_ ancestor: DomainName) -> Bool {
         let excess = wire.count - ancestor.wire.count
-        guard excess >= 0, wire[excess...].elementsEqual(ancestor.wire) else { return false }
         // The tail must begin where a label begins.
         var offset = 0
         while offset < excess {
             offset += 1 + Int(wire[offset])
         }
-        return offset == excess
+        guard offset == excess else { return false }
+        while offset < wire.count, wire[offset] == ancestor.wire[offset - excess] { offset += 1 }
+        return offset == wire.count
     }
 }
 
@@ -156,11 +170,17 @@ extension DomainName: Comparable {
 }
 
 extension DomainName {
-    /// Hashes the name eight bytes at a time, which is faster than an array's byte-wise hashing.
+    package static func == (left: Self, right: Self) -> Bool {
+        left.storedHash == right.storedHash && left.wire == right.wire
+    }
+
+    package func hash(into hasher: inout Hasher) { hasher.combine(storedHash) }
+
+    /// Hashes a name eight bytes at a time, which is faster than an array's byte-wise hashing.
     /// Iterators are avoided: they are slow in debug builds, where simulations hash many names.
-    package func hash(into hasher: inout Hasher) {
+    private static func hash(of wire: [UInt8]) -> UInt32 {
         let count = wire.count
-        hasher.combine(count)
+        var hasher = Hasher()
         var word: UInt64 = 0
         var index = 0
         while index < count {
@@ -169,16 +189,18 @@ extension DomainName {
             if index & 7 == 0 { hasher.combine(word) }
         }
         hasher.combine(word)
+        return UInt32(truncatingIfNeeded: hasher.finalize())
     }
 }
 
 /// Reads and writes presentation form (RFC 1035 section 5.1).
 private enum DomainNameText {
-    static func wire(of text: some StringProtocol) -> [UInt8]? {
+    static func wire(of text: String) -> [UInt8]? {
         if text == "." { return [0] }
         var bytes = Array(text.utf8)[...]
-        var wire: [UInt8] = [0]
-        wire.reserveCapacity(bytes.count + 2)
+        var wire: [UInt8] = []
+        wire.reserveCapacity(bytes.count + (bytes.last == UInt8(ascii: ".") ? 1 : 2))
+        wire.append(0)
         // The offset of the length of the label that is being read.
         var start = 0
         while let byte = bytes.popFirst() {
@@ -229,9 +251,12 @@ private enum DomainNameText {
         guard name.wire.count > 1 else { return "." }
         var text: [UInt8] = []
         text.reserveCapacity(name.wire.count)
-        for label in name.labels {
-            for octet in label { write(octet, to: &text) }
+        var offset = 0
+        while name.wire[offset] != 0 {
+            let end = offset + 1 + Int(name.wire[offset])
+            for place in offset + 1..<end { write(name.wire[place], to: &text) }
             text.append(UInt8(ascii: "."))
+            offset = end
         }
         return String(decoding: text, as: UTF8.self)
     }

@@ -43,3 +43,10 @@ extension ClaimPool: CustomStringConvertible {
         routingDomain == .global ? "\(subnet)" : "\(subnet)@\(routingDomain)"
     }
 }
+
+extension ClaimPool {
+    /// Whether an address lies in the pool.
+    package func contains(_ address: ScopedAddress) -> Bool {
+        address.routingDomain == routingDomain && subnet.contains(address.address)
+    }
+}

@@ -8,6 +8,8 @@ package struct NumberRuns: Sendable {
 
     package init() {}
 
+    package var isEmpty: Bool { blocks.isEmpty }
+
     /// The place of the last run that begins at or before a number.
     private func place(of number: UInt128) -> (block: Int, run: Int)? {
         let block = blocks.partitionPoint { $0[0].lowerBound <= number } - 1
@@ -42,6 +44,21 @@ package struct NumberRuns: Sendable {
             }
         }
         return found
+    }
+
+    /// The numbers that lie in a network as its addresses, sorted.
+    package func addresses(in pool: ClaimPool) -> [ScopedAddress] {
+        let space = pool.space
+        return runs(in: pool.subnet.numbers).joined().map {
+            ScopedAddress(space.address($0), in: pool.routingDomain)
+        }
+    }
+
+    /// The numbers that another set has too, as addresses, sorted.
+    package func addresses(alsoIn other: NumberRuns, of space: AddressSpace) -> [ScopedAddress] {
+        other.blocks.joined().flatMap(runs).joined().map {
+            ScopedAddress(space.address($0), in: space.routingDomain)
+        }
     }
 
     /// Adds a number, unless the set has it already.

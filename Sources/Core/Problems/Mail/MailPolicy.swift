@@ -30,6 +30,8 @@ package struct MailPolicy: Sendable {
     private static let many = "(many)"
 
     private var problems: [(problem: Problem, keys: [ProblemKey])] = []
+    private var mutedProblems: [Problem] = []
+    /// The keys of `mutedProblems`, of which there may be one for each guest.
     private var muted: Set<ProblemKey> = []
     /// When each current problem began.
     private var since: [ProblemKey: UInt64] = [:]
@@ -44,7 +46,10 @@ package struct MailPolicy: Sendable {
 
     /// Records the problems that this host has now.
     package mutating func observe(_ all: [Problem], as role: Role, atSeconds time: UInt64) {
-        muted = Set(all.filter(\.isMuted).flatMap(\.keys))
+        if !mutedProblems.elementsEqual(all.filter(\.isMuted)) {
+            mutedProblems = all.filter(\.isMuted)
+            muted = Set(mutedProblems.flatMap(\.keys))
+        }
         let open = all.filter { $0.code.mailScope != nil && !$0.isMuted }
         let counts = Dictionary(open.map { ($0.code, max(1, $0.items.count)) }, uniquingKeysWith: +)
         problems = open.map { problem in

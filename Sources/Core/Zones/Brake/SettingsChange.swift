@@ -37,8 +37,10 @@ extension ZoneSet {
     /// The names of a zone that would go under the present settings too, but for the brake.
     package func heldNames(in apex: DomainName) -> Set<DomainName> {
         guard let held = brakes[apex]?.held, let zone = zones[apex] else { return [] }
-        let staying = zone.sets.keys.filter { !$0.type.isAuthority && held[$0]?.isRemoval != true }
-        return zone.names.subtracting(staying.map(\.owner))
+        return Set(held.keys.map(\.owner)).filter { name in
+            let sets = zone.sets.sets(at: name).filter { !$0.key.type.isAuthority }
+            return !sets.isEmpty && sets.allSatisfy { held[$0.key]?.isRemoval == true }
+        }
     }
 
     /// The sets of rebuilt zones that no brake counts: those whose change was approved, and those
@@ -60,14 +62,16 @@ extension ZoneSet {
     /// The record sets whose data in the rebuilt zones differs from `before`, in no order.
     private func effects(since before: [DomainName: Zone]) -> [Effect] {
         let former = before.values.flatMap { zone in
-            zone.sets.values.map {
+            zone.sets.sets(differentFrom: zones[zone.apex]?.sets ?? RecordSetTable()).map {
                 Effect(
                     key: $0.key, published: $0, held: brakes[zone.apex]?.held[$0.key],
                     wanted: set($0.key))
             }
         }
         let known = Set(former.map(\.key))
-        let added = contents.filter { !known.contains($0.key) }
+        let added = zones.values.filter { $0.apex != catalog }.flatMap { zone in
+            zone.sets.sets(differentFrom: before[zone.apex]?.sets ?? RecordSetTable())
+        }.filter { !$0.key.type.isAuthority && !known.contains($0.key) }
         return former.filter { $0.published?.data != $0.wanted?.data }
             + added.map { Effect(key: $0.key, published: nil, held: nil, wanted: $0) }
     }

@@ -186,7 +186,7 @@ extension ZoneSet {
         guard let zone = zones[apex], zone.count <= Self.countedSetLimit else {
             return max(min(guestSetCount(apex), index.guestCount), brake.guestCount)
         }
-        let sets = zone.sets.values.lazy.filter {
+        let sets = zone.sets.lazy.filter {
             RecordType.published.contains($0.key.type) && !isOwn($0.key) && !isKeyed($0)
                 && !hasPlaceholder($0.key)
         }
@@ -212,8 +212,10 @@ extension ZoneSet {
         atSeconds seconds: UInt64
     ) {
         var losses: [DomainName: [HeldSet]] = [:]
-        for (apex, zone) in before where zones[apex] != nil {
-            for set in zone.sets.values where !fixedNames.contains(set.key.owner) {
+        for (apex, zone) in before {
+            guard let rebuilt = zones[apex] else { continue }
+            for set in zone.sets.sets(differentFrom: rebuilt.sets)
+            where !fixedNames.contains(set.key.owner) {
                 guard obstacle(at: set.key.owner, to: set.key.type) == nil,
                     let home = self.apex(of: set.key.owner)
                 else { continue }

@@ -51,6 +51,8 @@ struct ClaimPlace: Hashable, Sendable, Comparable {
 struct ClaimIndex: Sendable {
     private var claims: [GuestID: [StampedClaim]] = [:]
     private var claimants: [DomainName: [NameClaimant]] = [:]
+    /// The names in `claimants`, counted by their parents.
+    private var parents = ParentCounts()
     /// Claims to an address under a guest's own name. Those of one guest are together, in order.
     private var places: [ScopedAddress: [ClaimPlace]] = [:]
     /// Who has a name that several guests claim.
@@ -84,16 +86,45 @@ struct ClaimIndex: Sendable {
     /// Every address that is claimed.
     var addresses: some Collection<ScopedAddress> { places.keys }
 
+    /// Whether a name below a domain is claimed.
+    func hasNames(below domain: DomainName) -> Bool { parents.hasNames(below: domain) }
+
+    /// The claimed addresses that lie in some networks, in whichever routing domain.
+    func addresses(in networks: [CIDR]) -> Set<IPAddress> {
+        guard !networks.isEmpty else { return [] }
+        var found: Set<IPAddress> = []
+        for scoped in places.keys where networks.contains(where: { $0.contains(scoped.address) }) {
+            found.insert(scoped.address)
+        }
+        return found
+    }
+
+    /// The guests that claim an address in a network as their own.
+    func guests(claimingAddressesIn pool: ClaimPool) -> Set<GuestID> {
+        var found: Set<GuestID> = []
+        for (address, places) in places where pool.contains(address) {
+            for place in places { found.insert(place.guest) }
+        }
+        return found
+    }
+
+    /// Whether an address is claimed in any routing domain.
+    func isClaimed(_ address: IPAddress) -> Bool {
+        routingDomains.contains { places[ScopedAddress(address, in: $0)] != nil }
+    }
+
     mutating func replace(of guest: GuestID, with new: [StampedClaim]) {
         let former = claims[guest] ?? []
         for name in Set(former.map(\.claim.name)) {
             claimants.remove(under: name) { $0.guest == guest }
+            if claimants[name] == nil { parents.add(-1, for: name) }
         }
         for address in Set(former.compactMap(\.hostAddress)) {
             places.remove(under: address) { $0.guest == guest }
         }
         claims[guest] = new.isEmpty ? nil : new
         for claimant in NameClaimant.all(of: guest, with: new) {
+            if claimants[claimant.name] == nil { parents.add(1, for: claimant.name) }
             claimants[claimant.name, default: []].append(claimant)
         }
         for (position, claim) in new.enumerated() {
@@ -156,6 +187,12 @@ extension ClaimIndex {
             return holder?.guest == rival.guest && !(holder?.isService ?? true)
         }
     }
+
+    /// The `disputedNames` as of the last commit, which costs nothing for the other names.
+    var awardedNames: [DomainName] { Array(holders.keys) }
+
+    /// The same for `disputedAddresses`.
+    var awardedAddresses: [ScopedAddress] { Array(owners.keys) }
 
     /// Names that several guests claim.
     var disputedNames: [DomainName] { claimants.filter { $0.value.count > 1 }.map(\.key) }

@@ -156,19 +156,29 @@ extension ZoneSet {
 
 extension ZoneSet {
     /// For each guest whose host name (from its operating system or its notes) was touched since
-    /// the last commit, whether that name is in use by something else.
+    /// the last commit, whether that name is in use by something else, in any of its domains.
     package var touchedHostNames: [GuestID: Bool] {
+        var names = touched.claimedNames.union(touched.names)
+        let guests = Set(names.flatMap(requesters).map(\.guest))
+        if settings.rules.derivesAffectedOnly {
+            names = Set(guests.flatMap(index.claims).map(\.claim.name))
+        }
         var areTaken: [GuestID: Bool] = [:]
-        for name in touched.claimedNames.union(touched.names) {
-            let requesting = index.claimants(of: name).filter(\.origin.hasFallBack)
+        for name in names {
+            let requesting = requesters(of: name).filter { guests.contains($0.guest) }
             guard !requesting.isEmpty, let holder = index.nextHolder(of: name) else { continue }
             let isBlocked = obstacle(at: name, to: .a) != nil
             for claimant in requesting {
                 let hasIt = holder.isService ? claimant.isService : holder.guest == claimant.guest
-                areTaken[claimant.guest] = isBlocked || !hasIt
+                areTaken[claimant.guest] = areTaken[claimant.guest] == true || isBlocked || !hasIt
             }
         }
         return areTaken
+    }
+
+    /// The claimants of a name that have another one to fall back to.
+    private func requesters(of name: DomainName) -> [NameClaimant] {
+        index.claimants(of: name).filter(\.origin.hasFallBack)
     }
 
     /// Whether a guest requests this name through its operating system's host name or its notes.
@@ -180,5 +190,26 @@ extension ZoneSet {
     /// The guests that claim an address as their own, sorted.
     package func guests(having address: ScopedAddress) -> [GuestID] {
         Set(index.places(of: address).map(\.guest)).sorted()
+    }
+}
+
+extension ZoneSet {
+    /// The guests that may not get all that they claim: another guest, a record or a zone stands in
+    /// their way, or the brake holds their names. All other claims are published.
+    package var contestedGuests: Set<GuestID> {
+        let divisions = statics.divisions.filter {
+            zones[$0] == nil || statics.sets[RecordSetKey(owner: $0, type: .dname)] != nil
+        }
+        let names =
+            index.awardedNames + index.names.filter(statics.holds) + fixed.names
+            + claimedNames(below: divisions.union(statics.zones.keys.filter(isStaticZone)))
+            + brakes.values.flatMap(\.held.keys).map(\.owner)
+        let sharing = index.awardedAddresses.flatMap(index.places).map(\.guest)
+        return Set(names.flatMap(index.claimants).map(\.guest) + sharing)
+    }
+
+    /// The guests that claim an address in a network as their own.
+    package func guests(claimingAddressesIn pool: ClaimPool) -> Set<GuestID> {
+        index.guests(claimingAddressesIn: pool)
     }
 }

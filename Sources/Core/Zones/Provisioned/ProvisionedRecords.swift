@@ -30,6 +30,9 @@ package struct ProvisionedRecords: Sendable {
     /// The data of one set; `nil` if there is none.
     package subscript(key: RecordSetKey) -> [[UInt8]]? { data[key] }
 
+    /// Whether Foreman or a key has records at a name.
+    func holds(_ name: DomainName) -> Bool { types[name] != nil || keyed.byName[name] != nil }
+
     func types(at name: DomainName) -> [RecordType] { types[name] ?? [] }
 
     /// Adds or replaces a set; `nil` removes it.

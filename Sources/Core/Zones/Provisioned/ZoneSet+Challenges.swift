@@ -40,7 +40,7 @@ extension ZoneSet {
     /// answers for challenges too.
     package func isTargetOfChallenge(_ name: DomainName) -> Bool {
         zones.values.contains { zone in
-            zone.sets.values.contains { alias in
+            zone.sets.contains { alias in
                 let owner = alias.key.owner
                 return alias.key.type == .cname
                     && (owner.isOfChallenge || owner.labels.first?.elementsEqual("*".utf8) == true)

@@ -51,7 +51,7 @@ extension ZoneSet {
         placeholders = [:]
         guard rules.guardsDiscoveryNames else { return }
         for apex in zones.keys {
-            let wildcards = zones[apex]?.sets.keys.map(\.owner).filter(\.isWildcard) ?? []
+            let wildcards = Array(zones[apex]?.wildcards ?? [])
             for step in placeholderSteps(around: wildcards, after: [], in: apex) {
                 _ = zones[apex]?.replace(step.key, with: step.wanted)
             }

@@ -48,10 +48,10 @@ package struct SignedZone: Hashable, Sendable {
     }
 
     /// Every set with its signatures, including the SOA and those that only signing makes.
-    package var sets: [RecordSetKey: RecordSet] { content.sets }
+    package var sets: RecordSetTable { content.sets }
 
     /// Every set in canonical order.
-    package var allSets: [RecordSet] { sets.values.sorted { $0.key < $1.key } }
+    package var allSets: [RecordSet] { sets.sorted { $0.key < $1.key } }
 
     /// The size of all sets in a zone transfer, in octets.
     var setsOctets: Int { content.octets }

@@ -108,7 +108,8 @@ extension ZoneSet {
         let apex = publication.apex
         var changes: [ZoneJournal.Change] = []
         for set in publication.changed {
-            let former = signed[apex]?.replace(set.key, with: set, in: apex)
+            let shared = set.sharingMemory(with: zones[apex]?.sets.sets(at: set.key.owner) ?? [])
+            let former = signed[apex]?.replace(shared.key, with: shared, in: apex)
             if former != set { changes.append(.init(former: former, present: set)) }
         }
         for key in publication.removed {
@@ -225,13 +226,9 @@ extension ZoneSet {
     /// The change of a rebuilt zone that is served signed; the leader has yet to sign it.
     mutating func draft(_ apex: DomainName, since before: Zone?) -> ZoneChange {
         review(apex, since: before)
-        let keys = zones[apex]?.keys(differentFrom: before) ?? []
-        let changed = keys.compactMap { zones[apex]?.set($0) }
-        let removed = keys.filter { zones[apex]?.set($0) == nil }
         return .drafted(
-            ZoneDifference(
-                apex: apex, removed: removed, changed: changed,
-                former: keys.sorted().compactMap { before?.set($0) }))
+            zones[apex]?.difference(from: before)
+                ?? ZoneDifference(apex: apex, removed: [], changed: []))
     }
 }
 

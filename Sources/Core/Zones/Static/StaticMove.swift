@@ -105,6 +105,9 @@ extension ZoneSet {
     /// Moves a set. Takes effect at `configure`.
     package mutating func moveSet(_ move: StaticMove) {
         let set = statics[move.source]
+        markOwnSetTouched(move.source.key)
+        touched.names.insert(move.source.key.owner)
+        if move.source.key.type.isDivision { touched.divisions.insert(move.source.key.owner) }
         if !move.isCopy { statics.replace(move.source, with: nil) }
         if let target = move.target { statics.replace(target, with: set) }
     }

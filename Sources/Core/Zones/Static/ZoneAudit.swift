@@ -190,7 +190,7 @@ extension ZoneAudit {
             inner != apex && inner.isAtOrBelow(name) && self.zones.rules.replay.separatesZones
         }
         return typesByName.keys.contains(where: isBelow)
-            || zones.statics.owners.contains(where: isBelow)
+            || zones.statics.owners(below: [name]).contains(where: isBelow)
             || zones.zones.keys.contains(where: isInside)
     }
 }

@@ -19,5 +19,5 @@ extension DomainName {
     package var isAskedByMulticast: Bool { labels.last?.elementsEqual("local".utf8) == true }
 
     /// Whether the first label is "*" (RFC 4592).
-    package var isWildcard: Bool { wire.starts(with: [1, UInt8(ascii: "*")]) }
+    package var isWildcard: Bool { wire[0] == 1 && wire[1] == UInt8(ascii: "*") }
 }

@@ -14,7 +14,9 @@ extension ZoneSet {
     package func links(where isWanted: (RecordSetKey, _ target: DomainName) -> Bool) -> [RecordLink]
     {
         var links: [RecordLink] = []
-        for (key, set) in statics.sets where key.type != .ns {
+        let types: [RecordType] = [.cname, .mx, .srv]
+        for set in statics.setsBesidesAddresses where types.contains(set.key.type) {
+            let key = set.key
             for (place, data) in set.data.enumerated() {
                 guard let target = key.type.target(of: data), holds(key.owner),
                     isWanted(key, target)

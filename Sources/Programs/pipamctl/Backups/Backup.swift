@@ -6,6 +6,7 @@ import TerminalText
 /// `pipamctl backup`
 struct Backup: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "backup",
         abstract: "Write the state of the cluster to one file, or list the backups.",
         discussion: """
             The backup holds everything that the cluster agreed on, and the settings that hosts \

@@ -8,6 +8,7 @@ import TerminalText
 /// `pipamctl restore`
 struct Restore: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "restore",
         abstract: "Restore a backup into this empty cluster.",
         discussion: """
             Everything is restored except the list of members. The backup may be from an earlier \

@@ -16,6 +16,7 @@ extension Resolver {
     /// `pipamctl resolver watch`
     struct Watch: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "watch",
             abstract: "Check a resolver every five minutes, and report when names stop working.",
             discussion: """
                 pipamctl status shows the result. Repeated failure is a notice, for a zone that \
@@ -33,7 +34,9 @@ extension Resolver {
 
     /// `pipamctl resolver unwatch`
     struct Unwatch: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Stop checking a resolver.")
+        static let configuration = CommandConfiguration(
+            commandName: "unwatch",
+            abstract: "Stop checking a resolver.")
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var choice: Choice
@@ -46,6 +49,7 @@ extension Resolver {
     /// `pipamctl resolver dismiss`
     struct Dismiss: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "dismiss",
             abstract: "Hide the reminder to connect a resolver.")
 
         @OptionGroup var common: CommonOptions

@@ -8,6 +8,7 @@ import TerminalText
 /// `pipamctl resolver`
 struct Resolver: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "resolver",
         abstract: "Print configurations for resolvers, test them and watch them.",
         discussion: """
             Name a resolver to print the configuration with which it forwards pipam's zones to the \
@@ -38,6 +39,7 @@ struct Resolver: AsyncParsableCommand {
     /// `pipamctl resolver list`
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the resolvers whose configuration pipamctl can print.")
 
         @OptionGroup var common: CommonOptions
@@ -52,6 +54,7 @@ struct Resolver: AsyncParsableCommand {
     /// `pipamctl resolver check`
     struct Check: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "check",
             abstract: "Test whether this host's resolvers can resolve a guest's name.",
             discussion: """
                 It queries the resolvers and every agent for a guest's name and reverse name, and \

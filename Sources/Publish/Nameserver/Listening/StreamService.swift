@@ -73,6 +73,10 @@ final class StreamService: Sendable {
             .serverChannelOption(.backlog, value: Int32(clamping: gate.settings.tcp.backlog))
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .serverChannelOption(.autoRead, value: false)
+            // Connections inherit this, which saves each a system call.
+            .serverChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+            // A second `accept` mostly finds nothing.
+            .serverChannelOption(.maxMessagesPerRead, value: 1)
             .serverChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
                     try channel.pipeline.syncOperations.addHandler(RefusalSink(gate.limits))
@@ -80,7 +84,6 @@ final class StreamService: Sendable {
             }
             .childChannelOption(.autoRead, value: false)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
-            .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture { try gate.admit(channel) }
             }

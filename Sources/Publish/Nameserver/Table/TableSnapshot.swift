@@ -28,7 +28,7 @@ package final class TableSnapshot: Sendable {
     package let numbers: [DomainName: Int]
 
     /// Keeps alive the blocks that `view` points into.
-    private let memory: [MemoryBlock]
+    private let owner: ZoneTable
     private let chunks: MemoryBlock
     private let pages: MemoryBlock
     private let zones: MemoryBlock
@@ -61,11 +61,7 @@ package final class TableSnapshot: Sendable {
         let epoch = table.epoch
         let present = table.zones.compactMap { $0 }
         numbers = table.numbers
-        let chunkBlocks = table.arena.chunks.compactMap { $0?.block }
-        memory =
-            chunkBlocks + table.slots.pages
-            + present.flatMap { [$0.apexBlock] + $0.index.blocks + $0.hashes.blocks }
-            + present.compactMap(\.pieceList)
+        owner = table
         let nowhere = UnsafeRawPointer(table.slots.pages[0].base)
         chunks = MemoryBlock(
             values: table.arena.chunks.map {

@@ -27,6 +27,8 @@ struct ZoneWalk {
     /// The owner's labels below the apex, and where in the message they stand.
     private var labels: [UInt8] = []
     private var ownerOffset: Int?
+    /// The RRSIG record that is being added, kept so that its memory serves the next one too.
+    private var signatureRecord: [UInt8] = []
 
     /// The zone by its number in the table.
     init(zone: Int, of table: TableView) {
@@ -85,7 +87,7 @@ struct ZoneWalk {
     }
 
     private mutating func begin(_ node: NodeView) -> Place {
-        labels = Self.labels(of: node)
+        readLabels(of: node)
         ownerOffset = nil
         return Place(set: node.firstSet, setsLeft: node.setCount)
     }
@@ -115,8 +117,11 @@ struct ZoneWalk {
     ) -> Bool {
         var rest = current.signatures ?? current.set.signatures
         current.signatures = rest
+        var record: [UInt8] = []
+        swap(&record, &signatureRecord)
+        defer { swap(&record, &signatureRecord) }
         while let signature = rest.next() {
-            let record = signature.record(over: current.set, of: zone)
+            signature.writeRecord(over: current.set, of: zone, to: &record)
             let fits = record.withUnsafeBytes { append($0, to: &message) }
             guard fits else { return false }
             current.signatures = rest
@@ -131,9 +136,9 @@ struct ZoneWalk {
     ) -> Bool {
         guard !labels.isEmpty else { return message.append(EmptyCollection(), record) }
         if let ownerOffset {
-            let pointer = UInt16(0xC000 | ownerOffset)
-            return message.append(
-                [UInt8(pointer >> 8), UInt8(truncatingIfNeeded: pointer)], record.dropFirst(2))
+            return withUnsafeBytes(of: UInt16(0xC000 | ownerOffset).bigEndian) { pointer in
+                message.append(pointer, UnsafeRawBufferPointer(rebasing: record.dropFirst(2)))
+            }
         }
         let offset = message.position
         guard message.append(labels, record) else { return false }
@@ -141,49 +146,48 @@ struct ZoneWalk {
         return true
     }
 
-    /// The labels of a node's name below the apex, first to last, in wire form without an end.
-    private static func labels(of node: NodeView) -> [UInt8] {
+    /// Sets `labels` to those of a node's name below the apex, first to last, in wire form without
+    /// an end. The node's key has them from the last to the first, each closed by a zero.
+    private mutating func readLabels(of node: NodeView) {
         let key = UnsafeRawBufferPointer(start: node.key, count: node.keyOctets)
-        var labels: [UInt8] = []
-        var label: [UInt8] = []
-        var isEscaped = false
-        for octet in key {
-            if isEscaped {
-                label.append(octet - 1)
-                isEscaped = false
-            } else if octet == 1 {
-                isEscaped = true
-            } else if octet == 0 {
-                labels = [UInt8(label.count)] + label + labels
-                label.removeAll(keepingCapacity: true)
-            } else {
-                label.append(octet)
+        labels.removeAll(keepingCapacity: true)
+        var end = key.count - 1
+        while end > 0 {
+            let start = key[..<end].lastIndex(of: 0).map { $0 + 1 } ?? 0
+            let lengthPlace = labels.count
+            labels.append(0)
+            var place = start
+            while place < end {
+                let isEscaped = key[place] == 1
+                labels.append(isEscaped ? key[place + 1] - 1 : key[place])
+                place += isEscaped ? 2 : 1
             }
+            labels[lengthPlace] = UInt8(labels.count - lengthPlace - 1)
+            end = start - 1
         }
-        return labels
     }
 }
 
 extension SignatureView {
-    /// The RRSIG record (RFC 4034 section 3.1), in the form of compiled records.
-    fileprivate func record(over set: SetView, of zone: ZoneView) -> [UInt8] {
-        let dataOctets = Self.fixedDataOctets + zone.apexWireOctets + octets
-        let type = TypeNumber.rrsig
-        let parts: [UnsafeRawBufferPointer] = [
-            UnsafeRawBufferPointer(start: head, count: 2),
-            UnsafeRawBufferPointer(start: set.wire + 6, count: 4),
-            UnsafeRawBufferPointer(start: times, count: Self.timesOctets),
-            UnsafeRawBufferPointer(start: zone.apexWire, count: zone.apexWireOctets),
-            UnsafeRawBufferPointer(start: start, count: octets),
-        ]
-        var record: [UInt8] = []
-        record.reserveCapacity(SetView.recordHeaderOctets + dataOctets)
-        record += UnsafeRawBufferPointer(start: set.wire, count: 2)
-        record += [UInt8(type >> 8), UInt8(truncatingIfNeeded: type)]
-        record += UnsafeRawBufferPointer(start: set.wire + 4, count: 6)
-        record += [UInt8(dataOctets >> 8), UInt8(truncatingIfNeeded: dataOctets)]
-        record += [UInt8(set.type >> 8), UInt8(truncatingIfNeeded: set.type)]
-        for part in parts { record += part }
-        return record
+    /// Replaces `record` by the RRSIG record (RFC 4034 section 3.1), in the form of compiled ones.
+    fileprivate func writeRecord(over set: SetView, of zone: ZoneView, to record: inout [UInt8]) {
+        func append(_ start: UnsafeRawPointer, _ count: Int) {
+            record += UnsafeRawBufferPointer(start: start, count: count)
+        }
+        func append(_ number: UInt16) {
+            record.append(UInt8(number >> 8))
+            record.append(UInt8(truncatingIfNeeded: number))
+        }
+        record.removeAll(keepingCapacity: true)
+        append(set.wire, 2)
+        append(TypeNumber.rrsig)
+        append(set.wire + 4, 6)
+        append(UInt16(Self.fixedDataOctets + zone.apexWireOctets + octets))
+        append(set.type)
+        append(head, 2)
+        append(set.wire + 6, 4)
+        append(times, Self.timesOctets)
+        append(zone.apexWire, zone.apexWireOctets)
+        append(start, octets)
     }
 }

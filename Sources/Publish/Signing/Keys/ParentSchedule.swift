@@ -46,7 +46,7 @@ package struct ParentSchedule {
 
     /// When no resolver has the zone unsigned any more.
     private var signedSeconds: UInt64 {
-        let ttls = zone.sets.values.lazy.map(\.ttlSeconds)
+        let ttls = zone.sets.lazy.map(\.ttlSeconds)
         return caches(longestTTLSeconds: ttls.max() ?? 0).signedSeconds(zone.policy)
     }
 
@@ -58,7 +58,7 @@ package struct ParentSchedule {
     private func caches(longestTTLSeconds: @autoclosure () -> UInt32) -> CacheHorizon {
         zone.caches
             ?? .assumed(
-                apex, zone.policy, zone.keys, published: zone.sets,
+                apex, zone.policy, zone.keys, published: zone.sets.byKey,
                 longestTTLSeconds: longestTTLSeconds(), atSeconds: seconds)
     }
 }

@@ -1,3 +1,5 @@
+import Inventory
+
 extension ControlClient {
     /// The number of a guest, given by its number, its name in Proxmox, a name in DNS, or an
     /// address. Throws `notFound`, or `conflict` if several guests have the name or address.
@@ -28,7 +30,15 @@ extension ControlClient {
             return []
         }
         let isAddress = name.contains(":") || name.allSatisfy { "0123456789.".contains($0) }
-        let guests = try await answer(to: GuestAPI.list(.init(name: isAddress ? nil : name))).guests
+        var guests = try await answer(to: GuestAPI.list(.init(name: name))).guests
+        if let address = IPAddress(name) {
+            var query = GuestQuery()
+            query.filter.network = "\(address)/\(address.bitWidth)"
+            let named = Set(guests.map(\.vmid))
+            guests += try await answer(to: GuestAPI.list(query)).guests.filter {
+                !named.contains($0.vmid)
+            }
+        }
         let published = name.hasSuffix(".") ? name : name + "."
         // The guest that has a name goes before those that only claim it.
         let holders = guests.filter { guest in
@@ -42,8 +52,14 @@ extension ControlClient {
     /// published name, preferably a running one. Throws `notFound` if there is none.
     package func publishedGuest(_ text: String?) async throws(ControlError) -> UInt32 {
         if let text { return try await guestNumber(text) }
-        let published = try await answer(to: GuestAPI.list(.init())).guests.filter { guest in
-            !guest.names.isEmpty && !guest.addresses.isEmpty
+        var first = GuestQuery()
+        first.filter.state = .running
+        first.limit = 20
+        var published: [GuestListAnswer.GuestSummary] = []
+        for query in [first, GuestQuery()] where published.isEmpty {
+            published = try await answer(to: GuestAPI.list(query)).guests.filter { guest in
+                !guest.names.isEmpty && !guest.addresses.isEmpty
+            }
         }
         guard let guest = published.first(where: { $0.status == "running" }) ?? published.first
         else {

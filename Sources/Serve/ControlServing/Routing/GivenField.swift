@@ -191,7 +191,8 @@ struct GivenField {
         if let prefix = InterfaceAddress(text), prefix.address == prefix.network.network {
             return "\(prefix.network)"
         }
-        guard text.wholeMatch(of: #/[A-Za-z][A-Za-z0-9._\-]*/#) != nil else {
+        let isName = text.utf8.allSatisfy { $0.isLetterOrDigit || "._-".utf8.contains($0) }
+        guard isName, text.first?.isLetter == true else {
             throw fault(
                 "is not a network such as 10.0.0.0/24 or 2001:db8::/64, nor the name of one",
                 remedy: "correct it; the host bits must be zero")

@@ -1,4 +1,4 @@
-/* Reduces the process's memory, and makes files in it. */
+/* Reduces the process's memory, searches it, and makes files in it. */
 #pragma once
 
 /* Lets all threads share one malloc arena: each further one keeps megabytes that it hardly uses.
@@ -15,6 +15,9 @@ void pipam_memory_forget_code(void);
 
 /* A descriptor of a new file in memory that holds these octets (memfd_create(2)), or -1. */
 int pipam_memory_file(const void *octets, long count);
+
+/* Where a byte string first occurs in another (memmem(3)), or NULL. */
+const void *pipam_find(const void *octets, long count, const void *wanted, long wanted_count);
 
 /* Prefetches memory into the processor's cache without waiting. Any address is allowed. */
 static inline void pipam_memory_prefetch(const void *address)

@@ -33,10 +33,12 @@ extension ProblemSamples {
                 zone, count: "8 record sets", reason: "held back by the brake: \(brake)",
                 brake: brake),
             .providerConflict(
-                "powerdns", entries: ["same.example.com. A", "www.example.com. A"], reason: "",
+                "powerdns", first: "same.example.com. A",
+                items: ["powerdns same.example.com. A", "powerdns www.example.com. A"], reason: "",
                 adoptableZone: "example.com."),
             .providerConflict(
-                "powerdns", entries: ["theirs.example.com. A"],
+                "powerdns", first: "theirs.example.com. A",
+                items: ["powerdns theirs.example.com. A"],
                 reason: "a record made by hand is in the way; delete it there, or rename the guest",
                 adoptableZone: nil),
             .providerDrift("powerdns", entries: ["web2.example.com. A"]),

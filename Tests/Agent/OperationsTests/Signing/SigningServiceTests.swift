@@ -142,7 +142,7 @@ import Zones
         _ = try await lab.control.dnssec.enable(.init(zone: "example.com."))
         let first = try await sees("signed", lab, isSigned)
         let serial = await lab.alone.stateStore.read { $0.zones.zones[apex]?.serial }
-        #expect(first.sets.values.allSatisfy { $0.signatures.count == 1 })
+        #expect(first.sets.allSatisfy { $0.signatures.count == 1 })
         let report = try SampleCluster().report(102, "web2", ["10.0.0.2/24"])
         try await lab.alone.stateStore.propose([.reportGuests([report])], atSeconds: lab.now)
         let next = try await sees("signed again", lab) { isSigned($0) && $0.round > first.round }
@@ -188,7 +188,7 @@ import Zones
         let first = try await sees("signed", lab, isSigned)
         try await lab.pass(8 * 86_400)
         let all = try await sees("renewed", lab) { zone in
-            zone.sets.values.allSatisfy { $0.signatures != first.sets[$0.key]?.signatures }
+            zone.sets.allSatisfy { $0.signatures != first.sets[$0.key]?.signatures }
         }
         let added = Set(all.sets.keys).symmetricDifference(first.sets.keys)
         #expect(Set(added.map(\.type)) == [.cds, .cdnskey])
@@ -228,15 +228,15 @@ import Zones
         }
         // Every set is signed by the new key alone; caches take some hours more.
         _ = try await sees("all is signed by the new key", lab) { zone in
-            isSigned(zone) && zone.sets.values.count { $0.signatures.count == 2 } == 3
-                && zone.sets.values.allSatisfy { isSigned($0, by: new.tag) }
+            isSigned(zone) && zone.sets.count { $0.signatures.count == 2 } == 3
+                && zone.sets.allSatisfy { isSigned($0, by: new.tag) }
         }
         try await lab.pass(2 * 86_400)
         let last = try await sees("the old key is gone", lab) { zone in
             zone.keys.map(\.tag) == [new.tag]
                 && zone.sets[RecordSetKey(owner: apex, type: .dnskey)]?.data.count == 1
         }
-        #expect(last.sets.values.allSatisfy { $0.signatures.count == 1 })
+        #expect(last.sets.allSatisfy { $0.signatures.count == 1 })
     }
 
     @Test func allKeysChangeTheirAlgorithm() async throws {
@@ -263,7 +263,7 @@ import Zones
         let items = try #require(begun.zones.first).keys
         #expect(items.count { $0.algorithm == .ed25519 && $0.stage == .presigning } == 2)
         let both = try await sees("signed by both", lab) { zone in
-            zone.sets.values.count { $0.signatures.count == 1 } == 1
+            zone.sets.count { $0.signatures.count == 1 } == 1
         }
         #expect(both.sets[keys]?.data.count == 2 && both.sets[keys]?.signatures.count == 1)
         await #expect(throws: ControlError.self) {
@@ -287,7 +287,7 @@ import Zones
         try await lab.pass(3 * 3_600)
         let last = try await sees("the old signatures are gone", lab) { zone in
             zone.keys.count == 2 && isSigned(zone)
-                && zone.sets.values.allSatisfy { $0.signatures.count == 1 }
+                && zone.sets.allSatisfy { $0.signatures.count == 1 }
         }
         #expect(last.keys.allSatisfy { $0.algorithm == .ed25519 && $0.stage == .active })
         #expect(await lab.metric("pipam_zone_key_rollover") == [0])

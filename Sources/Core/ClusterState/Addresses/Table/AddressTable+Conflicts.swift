@@ -22,22 +22,37 @@ extension AddressTable {
 
     /// The conflicts at the addresses that meet a condition, sorted by address.
     package func conflicts(where isWanted: (ScopedAddress) -> Bool) -> [AddressUseConflict] {
-        let claimed = state.claimStore.active.claims.values.filter {
-            isWanted($0.scopedAddress) && unintendedGuest(at: $0) != nil
+        let existing = state.guestAddresses.existing
+        let besideOthers = existing.usedSpaces.flatMap { space in
+            [state.claimStore.active.numbers(in: space), state.entries.numbers(in: space)]
+                .flatMap { existing.numbers(in: space).addresses(alsoIn: $0, of: space) }
         }
-        var addresses = Set(claimed.map(\.scopedAddress))
-        addresses.formUnion(state.guestAddresses.existing.shared.filter(isWanted))
+        var addresses = Set(besideOthers.filter { isWanted($0) && mayBeMeantForOther($0) })
+        addresses.formUnion(existing.shared.filter(isWanted))
         addresses.formUnion(state.hostAddresses.keys.filter(isWanted))
-        addresses.formUnion(state.zones.keptPointers.keys.filter(isWanted))
         addresses.formUnion(mismatchedSDNAddresses(where: isWanted))
-        addresses.formUnion(state.entries.all.keys.filter(isWanted))
         return conflicts(at: addresses)
+    }
+
+    /// Whether the claim or entry at a guest's address may be meant for somebody else.
+    private func mayBeMeantForOther(_ address: ScopedAddress) -> Bool {
+        guard let id = state.guests(using: address).first else { return false }
+        if let claim = state.claim(on: address),
+            unintendedGuest(at: claim) != nil
+                || isClaimedForOtherMAC(guestUse(.guest, of: address, by: id), at: address)
+        {
+            return true
+        }
+        guard let entry = state.manualEntry(at: address), let guest = state.guests[id]?.guest else {
+            return false
+        }
+        return !state.matches(entry, guest)
     }
 
     /// The addresses in SDN's IPAM that are used by a guest other than the one their entry names.
     private func mismatchedSDNAddresses(where isWanted: (ScopedAddress) -> Bool) -> [ScopedAddress]
     {
-        state.sdn.addresses.all.map(\.key).filter(isWanted).filter { address in
+        state.sdn.addresses.addresses.filter(isWanted).filter { address in
             state.guests(using: address).contains { id in
                 state.sdn.entries(of: address).contains { $0.vmid != id.vmid }
             }
@@ -68,8 +83,10 @@ extension AddressTable {
             case .reservation:
                 isClaimedForOtherMAC(winningGuest(of: address, among: guestUses), at: address)
             case .claim(let claim):
-                isClaimedForOtherMAC(winningGuest(of: address, among: guestUses), at: address)
-                    || unintendedGuest(at: claim) != nil
+                use.useKind == .claim
+                    && (unintendedGuest(at: claim) != nil
+                        || isClaimedForOtherMAC(
+                            winningGuest(of: address, among: guestUses), at: address))
             case .entry(let entry): !competitors.contains { state.matches(entry, $0.entry.guest) }
             case .otherHostLink, .guest, .gateway, .record, .keyRecord, .nameServer, .device,
                 .behind, .range:

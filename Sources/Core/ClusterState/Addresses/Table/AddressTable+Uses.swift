@@ -8,7 +8,9 @@ extension AddressTable {
         let declared =
             state.configuredNetworks.index.containing(address)
             + state.sdn.networkIndex.containing(address)
-        return Self.kinds.flatMap { uses($0, of: address, declared) }
+        var all: [AddressUse] = []
+        for kind in Self.kinds { all += uses(kind, of: address, declared) }
+        return all
     }
 
     private static let kinds = UseKind.allCases

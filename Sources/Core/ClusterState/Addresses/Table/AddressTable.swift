@@ -7,7 +7,7 @@ import Zones
 /// - which conflicts there are: `conflicts`
 /// - what speaks against giving an address to a requester: `blockingUse(of:for:)`
 package struct AddressTable {
-    let state: ReplicatedState
+    package let state: ReplicatedState
 
     /// An address with its holder: the first use in the order of `UseKind`. Of several guests that
     /// is the one that gets the address, and none if it is claimed for another MAC address.

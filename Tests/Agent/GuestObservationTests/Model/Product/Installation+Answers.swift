@@ -74,7 +74,7 @@ extension Installation {
     /// What pipam keeps of the operator's work.
     var belongings: Notebook {
         var values: [String: [String]] = ["key": Array(state.updateKeys.keys)]
-        for (key, set) in state.zones.statics.sets { values["\(key)"] = set.presentations }
+        for set in state.zones.statics.sets { values["\(set.key)"] = set.presentations }
         for entry in state.manualEntries {
             values["entry \(entry.address)"] = ["kept"] + entry.phrases
         }
