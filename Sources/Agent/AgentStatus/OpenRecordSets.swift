@@ -6,6 +6,7 @@ package import Records
 /// There may be one for each guest, as at a server without reverse zones. So the counts and the
 /// list of conflicts are kept up as entries change, and not made anew for each view.
 package struct OpenRecordSets: Sendable {
+    /// Why a set is open.
     package typealias Entry = ProviderStatus.OpenEntry
 
     /// A conflict's place in the list. PTR records are last, since one may only wait for its name.
@@ -35,6 +36,7 @@ package struct OpenRecordSets: Sendable {
 
     init(at provider: String) { self.provider = provider }
 
+    /// The entry of a set; `nil` if it is not open.
     package subscript(key: RecordSetKey) -> Entry? { entries[key] }
 
     /// How many entries have this cause.

@@ -6,16 +6,17 @@ import Testing
 
 @Suite struct PendingScheduleTests {
     private var schedule = PendingSchedule()
-    /// Three samples of sets, which were all tried and have no zone.
+    /// Two samples of domains with three sets each, which were all tried and have no zone.
     private var pending: [RecordSetKey: UInt64] = [:]
 
     init() throws {
-        for number in 0..<3 * PendingSchedule.sampleLimit { pending[try Self.key(number)] = 1 }
+        for number in 0..<6 * PendingSchedule.sampleLimit { pending[try Self.key(number)] = 1 }
         _ = attempt(at: 1)
     }
 
     private static func key(_ number: Int) throws -> RecordSetKey {
-        RecordSetKey(owner: try #require(DomainName("h\(number).example.com")), type: .a)
+        RecordSetKey(
+            owner: try #require(DomainName("h\(number).d\(number / 3).example.com")), type: .a)
     }
 
     /// Tries the sets that are due and returns them. Those that get a zone are written.
@@ -36,15 +37,15 @@ import Testing
         #expect(attempt(at: 2) == Set(changed))
     }
 
-    @Test mutating func setsWithoutAZoneTakeTurns() {
+    @Test mutating func domainsWithoutAZoneTakeTurns() {
         var seen: Set<RecordSetKey> = []
-        for _ in 1...3 {
+        for _ in 1...2 {
             schedule.retry()
             let tried = attempt(at: 1)
             #expect(tried.count == PendingSchedule.sampleLimit)
             seen.formUnion(tried)
         }
-        #expect(seen == Set(pending.keys))
+        #expect(Set(seen.map(\.owner.parent)) == Set(pending.keys.map(\.owner.parent)))
     }
 
     @Test mutating func allFollowOnceOneHasAZone() {

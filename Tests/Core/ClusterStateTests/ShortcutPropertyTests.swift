@@ -48,6 +48,17 @@ import Zones
         #expect(reach.extent == .affected && reach.guests == [])
     }
 
+    @Test func aGuestThatIsReportedWithoutItsNameIsReachedByIt() throws {
+        var cluster = try ClusterUnderTest()
+        var report = try ClusterUnderTest.report(101, on: "pve1", "10.0.0.101")
+        try cluster.apply(.reportGuests([report]), by: 1)
+        report.guest.name = nil
+        try cluster.apply(.reportGuests([report]), by: 1)
+        var settings = cluster.state.settings
+        settings.naming.reservedNames.insert(try StateUnderTest.name("web101.example.com"))
+        #expect(SettingsReach(of: settings, in: cluster.state).guests == [report.guest.id])
+    }
+
     private static func differencesFromDerivingEverything(
         in step: RandomLog.Step, after before: ReplicatedState
     ) throws -> [String] {

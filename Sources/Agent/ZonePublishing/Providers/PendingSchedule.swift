@@ -4,8 +4,8 @@ import Records
 /// Decides which of a provider's pending record sets are worth an attempt. Those that cannot be
 /// written stay pending, perhaps for good, and must not cost anything each time another one is.
 struct PendingSchedule {
-    /// How many sets without a zone are tried again at a time. They mostly share their cause, so
-    /// all follow if one of them has got a zone.
+    /// How many sets without a zone are tried again at a time. Of more than that, one stands for
+    /// each domain, and all follow if one of them has got a zone.
     static let sampleLimit = 100
 
     /// What became pending up to this index of the log was tried.
@@ -58,12 +58,21 @@ struct PendingSchedule {
     mutating func retry() {
         due.formUnion(parked)
         parked = []
-        if unsampled.isEmpty || withoutZone.count <= Self.sampleLimit {
+        if withoutZone.count <= Self.sampleLimit {
             unsampled = Array(withoutZone)
+        } else if unsampled.isEmpty {
+            unsampled = Dictionary(grouping: withoutZone, by: Self.domain).values
+                .compactMap { $0.randomElement() }
         }
         let sample = unsampled.suffix(Self.sampleLimit)
         due.formUnion(sample)
         unsampled.removeLast(sample.count)
+    }
+
+    /// The domain whose names mostly share a zone: the parent, or that of an IPv6 address's /64.
+    private static func domain(of key: RecordSetKey) -> DomainName? {
+        let nibbles = key.owner.isAtOrBelow(.ip6Arpa) ? 16 : 1
+        return key.owner.selfAndAncestors.dropFirst(nibbles).first { _ in true }
     }
 
     /// Makes the parked sets at some names due.

@@ -147,6 +147,7 @@ extension RecordReconciler {
         report.proposedZones = survey.proposedZones
         let hasChangedZones =
             request.comparesWithState ? try await markChangedZonesPending(work) : false
+        defer { if hasChangedZones { schedule.retryAllWithoutZone() } }
         report.checked = work.keys
         report.withoutZone = survey.withoutZone.filter { key, _ in
             work.wanted[key] != nil && !work.optional.contains(key)
@@ -170,7 +171,6 @@ extension RecordReconciler {
             foreignChanges -= foreignChangesBefore
         }
         if request.bringsIntoStep { park(work, survey, report) }
-        if hasChangedZones { schedule.retryAllWithoutZone() }
     }
 
     private func performInZones(

@@ -113,7 +113,7 @@ extension ReplicatedState {
         }
     }
 
-    /// Rebuilds the indexes of hosts' addresses. Returns those that came, went or have another host.
+    /// Rebuilds the indexes of hosts' addresses, and returns the addresses that changed.
     private mutating func indexHostAddresses() -> Set<ScopedAddress> {
         let linked = links.values.map { ($0.node, $0.links.flatMap(\.addresses).map(\.address)) }
         let former = hostAddresses
@@ -131,7 +131,7 @@ extension ReplicatedState {
         return hostAddresses.keys(differentFrom: former)
     }
 
-    /// Follows a change of the hosts or their links. IPAM servers give a host's address to no guest.
+    /// Follows a change of hosts or their links. IPAM servers give no guest a host's address.
     mutating func updateHostAddresses() {
         let changed = indexHostAddresses()
         if rules.derivesAffectedOnly { markPendingForIPAM(changed.flatMap(guests(using:))) }

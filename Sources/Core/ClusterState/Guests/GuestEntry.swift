@@ -110,7 +110,7 @@ package struct GuestEntry: Hashable, Sendable {
     }
 
     /// The guest, with its last known name filled in while reports briefly lack one.
-    private var guestWithLastName: Guest {
+    var guestWithLastName: Guest {
         guard guest.name == nil, let name = history.formerName else { return guest }
         var named = guest
         named.name = name.text

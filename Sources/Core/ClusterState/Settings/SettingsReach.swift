@@ -38,7 +38,7 @@ struct SettingsReach {
         var ids = Set(state.guestsDue(bySeconds: state.clockSeconds))
         for pool in change.pools { ids.formUnion(state.guestAddresses.guests(in: pool)) }
         if !change.domains.isEmpty {
-            for entry in state.guests.values where change.isMentioned(by: entry.guest) {
+            for entry in state.guests.values where change.isMentioned(by: entry.guestWithLastName) {
                 ids.insert(entry.guest.id)
             }
         }

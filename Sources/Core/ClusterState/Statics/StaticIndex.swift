@@ -78,8 +78,13 @@ struct StaticIndex: Sendable {
 
     /// Stores the note of a set; `nil` if the set is removed.
     mutating func put(_ note: StaticNote?, at staticKey: StaticKey) {
-        if let note, note != latestNote { latestNote = note }
-        notes[staticKey] = note == nil ? nil : latestNote
+        guard let note else { return notes[staticKey] = nil }
+        // Equal texts may still have other bytes.
+        let isShared = latestNote.map {
+            $0 == note && $0.comment.utf8.elementsEqual(note.comment.utf8)
+        }
+        if isShared != true { latestNote = note }
+        notes[staticKey] = latestNote
     }
 
     /// The sum of the hashes of all sets with their notes.

@@ -26,7 +26,8 @@ extension ControlClient {
         -> [GuestListAnswer.GuestSummary]
     {
         // No guest has a name of another form, and the agent refuses to search for one.
-        guard name.utf8.count <= 255, name.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7F }) else {
+        guard (1...255).contains(name.utf8.count), name.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7F })
+        else {
             return []
         }
         let isAddress = name.contains(":") || name.allSatisfy { "0123456789.".contains($0) }
@@ -55,11 +56,14 @@ extension ControlClient {
         var first = GuestQuery()
         first.filter.state = .running
         first.limit = 20
-        var published: [GuestListAnswer.GuestSummary] = []
-        for query in [first, GuestQuery()] where published.isEmpty {
-            published = try await answer(to: GuestAPI.list(query)).guests.filter { guest in
-                !guest.names.isEmpty && !guest.addresses.isEmpty
-            }
+        let isPublished = { (guest: GuestListAnswer.GuestSummary) in
+            !guest.names.isEmpty && !guest.addresses.isEmpty
+        }
+        // If the short list fails, the whole one says why.
+        var published =
+            (try? await answer(to: GuestAPI.list(first)))?.guests.filter(isPublished) ?? []
+        if published.isEmpty {
+            published = try await answer(to: GuestAPI.list(GuestQuery())).guests.filter(isPublished)
         }
         guard let guest = published.first(where: { $0.status == "running" }) ?? published.first
         else {

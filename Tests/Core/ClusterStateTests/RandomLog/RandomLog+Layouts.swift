@@ -99,9 +99,10 @@ extension RandomLog {
 
     private func guestThatNamesDomains() throws -> GuestReport {
         var report = try plainReport()
-        switch number(0...2) {
+        switch number(0...3) {
         case 0: report.guest.name = try "\(label()).\(domain())"
         case 1: report.guest.settings.aliases = try ["\(label()).\(domain())"]
+        case 2: report.guest.name = nil
         default: report.guest.settings.mapping = try [.init(network: prefix(), domain: domain())]
         }
         return report
