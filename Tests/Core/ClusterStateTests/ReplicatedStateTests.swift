@@ -44,7 +44,7 @@ import Zones
         for command in RandomCommands.list(seed: seed, count: 60) {
             let changes = try state.follow(command)
             let changesAfterRestart = try restored.follow(command)
-            #expect(changes == changesAfterRestart)
+            #expect(changes.map(\.sorted) == changesAfterRestart.map(\.sorted))
             let snapshot = state.snapshot()
             restored = try ReplicatedState(snapshot: snapshot)
             #expect(restored.zones.zones == state.zones.zones)

@@ -58,15 +58,19 @@ enum LogEntry {
             return effect
         }
         effect.outcomes = applied.outcomes
-        effect.changes = applied.changes.map { change in
-            // The sets of a whole zone come in no order.
-            guard case .replaced(let apex, let sets) = change else { return change }
-            return .replaced(apex: apex, sets: sets.sorted { $0.key < $1.key })
-        }
+        effect.changes = applied.changes.map(\.sorted)
         effect.steps = state.lastSteps
         if last.command.body == .advance {
             effect.expiredClaims = Set(state.claimStore.lastExpired)
         }
         return effect
+    }
+}
+
+extension ZoneChange {
+    /// The change in a form that can be compared: the sets of a whole zone come in no order.
+    var sorted: ZoneChange {
+        guard case .replaced(let apex, let sets) = self else { return self }
+        return .replaced(apex: apex, sets: sets.sorted { $0.key < $1.key })
     }
 }
