@@ -6,16 +6,22 @@ package enum UTCText {
         // The calendar repeats after 400 years of 146,097 days.
         var year = 1970 + seconds / 86_400 / 146_097 * 400
         var day = seconds / 86_400 % 146_097
+        while day >= days(of: year) {
+            day -= days(of: year)
+            year += 1
+        }
         var month = 1
         while day >= days(in: month, of: year) {
             day -= days(in: month, of: year)
-            (year, month) = month == 12 ? (year + 1, 1) : (year, month + 1)
+            month += 1
         }
         let parts = [month, day + 1, seconds / 3600 % 24, seconds / 60 % 60].map {
             $0 < 10 ? "0\($0)" : "\($0)"
         }
         return "\(year)-\(parts[0])-\(parts[1]) \(parts[2]):\(parts[3]) UTC"
     }
+
+    private static func days(of year: Int) -> Int { days(in: 2, of: year) == 29 ? 366 : 365 }
 
     /// The length of a month, 1...12.
     private static func days(in month: Int, of year: Int) -> Int {

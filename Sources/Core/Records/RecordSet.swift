@@ -75,6 +75,11 @@ package struct RecordSetKey: Hashable, Sendable {
         self.owner = owner
         self.type = type
     }
+
+    /// What dictionaries and sets call for a key; quicker than hashing both parts anew.
+    package func _rawHashValue(seed: Int) -> Int {
+        owner.tableHash(seed: seed, with: UInt32(type.rawValue))
+    }
 }
 
 extension RecordSetKey: Comparable {

@@ -1,3 +1,5 @@
+package import Inventory
+
 /// Compares two values property by property, private ones too. It finds them by reflection, so a
 /// new property is compared without anybody thinking of it.
 struct StoredValues {
@@ -89,5 +91,18 @@ extension Equatable {
     fileprivate func isEqual(to other: Any?) -> Bool {
         guard let other else { return false }
         return (other as? Self).map { $0 == self } ?? false
+    }
+}
+
+/// The slots of an index depend on the order of its changes, so only its answers are compared.
+extension AddressIndex: Equatable {
+    package static func == (left: Self, right: Self) -> Bool {
+        left.addresses.sorted() == right.addresses.sorted()
+            && left.addresses.allSatisfy { left[$0] == right[$0] }
+            && Set(left.usedSpaces) == Set(right.usedSpaces)
+            && left.usedSpaces.allSatisfy { space in
+                left.numbers(in: space).runs(in: 0 ... .max)
+                    == right.numbers(in: space).runs(in: 0 ... .max)
+            }
     }
 }

@@ -37,7 +37,10 @@ package enum NICName {
 
     /// Whether the name is that of a VLAN's interface, which need not have its number.
     package static func isVLAN(_ name: String) -> Bool {
-        name.contains(".") || name.asciiLowercased.contains("vlan")
+        // On octets, since a search in a string takes microseconds.
+        let octets = name.asciiLowercased.utf8
+        return octets.contains(UInt8(ascii: "."))
+            || octets.indices.contains { octets[$0...].starts(with: "vlan".utf8) }
     }
 
     /// `lo`, `lo0`, `lo:1`.

@@ -176,6 +176,18 @@ extension DomainName {
 
     package func hash(into hasher: inout Hasher) { hasher.combine(storedHash) }
 
+    /// What dictionaries and sets call for a key. Without it they would hash the hash.
+    package func _rawHashValue(seed: Int) -> Int { tableHash(seed: seed, with: 0) }
+
+    /// The hash of this name and a number in the table that has this seed. `storedHash` is secret
+    /// already, so it is enough to spread its bits, as SplitMix64 does.
+    package func tableHash(seed: Int, with number: UInt32) -> Int {
+        var bits = (UInt64(number) << 32 | UInt64(storedHash)) ^ UInt64(truncatingIfNeeded: seed)
+        bits = (bits ^ bits >> 30) &* 0xBF58_476D_1CE4_E5B9
+        bits = (bits ^ bits >> 27) &* 0x94D0_49BB_1331_11EB
+        return Int(truncatingIfNeeded: bits ^ bits >> 31)
+    }
+
     /// Hashes a name eight bytes at a time, which is faster than an array's byte-wise hashing.
     /// Iterators are avoided: they are slow in debug builds, where simulations hash many names.
     private static func hash(of wire: [UInt8]) -> UInt32 {

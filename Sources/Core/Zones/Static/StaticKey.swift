@@ -14,6 +14,9 @@ package struct StaticKey: Hashable, Sendable {
         self.key = key
         self.outer = outer
     }
+
+    /// What dictionaries and sets call for a key. Few keys differ only in `outer`.
+    package func _rawHashValue(seed: Int) -> Int { key._rawHashValue(seed: seed) }
 }
 
 extension StaticKey: Comparable {
