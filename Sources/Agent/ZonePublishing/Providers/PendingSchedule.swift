@@ -14,8 +14,8 @@ struct PendingSchedule {
     private var due: Set<RecordSetKey> = []
     /// Sets that cannot be written for now, though they have a zone.
     private var parked: Set<RecordSetKey> = []
-    /// Sets for which the provider has no zone.
-    private var withoutZone: Set<RecordSetKey> = []
+    /// Sets for which the provider has no zone, by their domains.
+    private var withoutZone: [DomainName?: Set<RecordSetKey>] = [:]
     /// Those of `withoutZone` whose turn in a sample has yet to come.
     private var unsampled: [RecordSetKey] = []
 
@@ -44,25 +44,29 @@ struct PendingSchedule {
         at tried: some Collection<RecordSetKey>, index: UInt64, stuck: Set<RecordSetKey>,
         unplaced: Set<RecordSetKey>, isPlaced: (RecordSetKey) -> Bool
     ) {
-        let hasNewZone = tried.contains { withoutZone.contains($0) && isPlaced($0) }
         triedIndex = index
         due = Set(tried).subtracting(stuck)
         parked.subtract(tried)
         parked.formUnion(stuck.subtracting(unplaced))
-        withoutZone.subtract(tried)
+        var hasNewZone = false
+        for key in tried where !withoutZone.isEmpty {
+            let domain = Self.domain(of: key)
+            guard withoutZone[domain]?.remove(key) != nil else { continue }
+            if withoutZone[domain]?.isEmpty == true { withoutZone[domain] = nil }
+            hasNewZone = hasNewZone || isPlaced(key)
+        }
         if hasNewZone { retryAllWithoutZone() }
-        withoutZone.formUnion(unplaced)
+        for key in unplaced { withoutZone[Self.domain(of: key), default: []].insert(key) }
     }
 
     /// Makes the parked sets due, and a sample of those without a zone.
     mutating func retry() {
         due.formUnion(parked)
         parked = []
-        if withoutZone.count <= Self.sampleLimit {
-            unsampled = Array(withoutZone)
+        if withoutZone.values.reduce(0, { $0 + $1.count }) <= Self.sampleLimit {
+            unsampled = Array(withoutZone.values.joined())
         } else if unsampled.isEmpty {
-            unsampled = Dictionary(grouping: withoutZone, by: Self.domain).values
-                .compactMap { $0.randomElement() }
+            unsampled = withoutZone.values.compactMap { $0.randomElement() }
         }
         let sample = unsampled.suffix(Self.sampleLimit)
         due.formUnion(sample)
@@ -84,8 +88,8 @@ struct PendingSchedule {
 
     /// Makes all sets without a zone due, since the provider has a new zone.
     mutating func retryAllWithoutZone() {
-        due.formUnion(withoutZone)
-        withoutZone = []
+        due.formUnion(withoutZone.values.joined())
+        withoutZone = [:]
         unsampled = []
     }
 }
