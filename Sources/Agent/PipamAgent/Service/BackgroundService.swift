@@ -16,8 +16,13 @@ struct BackgroundService: Service {
 extension ServiceGroup {
     /// Runs the services until SIGTERM or SIGINT.
     static func runUntilSignal(_ services: [any Service]) async throws {
-        try await ServiceGroup(
-            services: services, gracefulShutdownSignals: [.sigterm, .sigint], logger: .silent
-        ).run()
+        // Without a name, the library would make one of all that a service holds.
+        let named = services.map {
+            ServiceGroupConfiguration.ServiceConfiguration(
+                service: $0, serviceName: "\(type(of: $0))")
+        }
+        let configuration = ServiceGroupConfiguration(
+            services: named, gracefulShutdownSignals: [.sigterm, .sigint], logger: .silent)
+        try await ServiceGroup(configuration: configuration).run()
     }
 }
