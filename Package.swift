@@ -328,7 +328,7 @@ let tests: [Target] = [
     suite("Core/InventoryTests", "Inventory", "TestSupport"),
     suite("Core/PlanningTests", "Inventory", "Planning", "Records", "ClusterState", "TestSupport"),
     suite("Serve/WebServingTests", "WebServing", "Control"),
-    suite("Core/RecordsTests", "Inventory", "Records"),
+    suite("Core/RecordsTests", "Inventory", "Records", "TestSupport"),
     suite("Core/ZonesTests", "Inventory", "Planning", "Records", "Zones", "TestSupport"),
     suite(
         "Core/ClusterStateTests", "Inventory", "Planning", "Records", "Zones", "ClusterState",
@@ -359,7 +359,7 @@ let tests: [Target] = [
     suite(
         "Agent/AgentStatusTests", "Problems", "Control", "ConfigurationFiles", "AgentStatus",
         "Inventory", "Planning", "Records", "Zones", "ClusterState", "PeerConnections",
-        "Nameserver", "OpenSSL", "AgentTestSupport", "TestServers"),
+        "Nameserver", "OpenSSL", "AgentTestSupport", "TestServers", "TestSupport"),
     suite(
         "Agent/ClusterMembershipTests", "Problems", "ConfigurationFiles", "NodeEnrolment",
         "StateStorage", "ClusterMembership", "Inventory", "ClusterState", "Consensus",

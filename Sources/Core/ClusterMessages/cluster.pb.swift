@@ -1668,6 +1668,9 @@ package nonisolated struct MessageRevision: Sendable {
   /// Clears the value of `laterRequest`. Subsequent reads from it will return its default value.
   package mutating func clearLaterRequest() {self._laterRequest = nil}
 
+  /// In place of zone_change, if that is the zone's last change. From level 9 on.
+  package var isLastZoneChange: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Keyed: Sendable {
@@ -10493,7 +10496,7 @@ nonisolated extension MessageResolverEdit: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Revision"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}order\0\u{1}index\0\u{1}seconds\0\u{1}person\0\u{1}request\0\u{1}steps\0\u{3}is_undone\0\u{3}undone_order\0\u{3}zone_change\0\u{4}\u{b}host_domain\0\u{3}later_request\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}order\0\u{1}index\0\u{1}seconds\0\u{1}person\0\u{1}request\0\u{1}steps\0\u{3}is_undone\0\u{3}undone_order\0\u{3}zone_change\0\u{4}\u{b}host_domain\0\u{3}later_request\0\u{3}is_last_zone_change\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -10512,6 +10515,7 @@ nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 9: try { try decoder.decodeSingularMessageField(value: &self._zoneChange) }()
       case 20: try { try decoder.decodeSingularStringField(value: &self._hostDomain) }()
       case 21: try { try decoder.decodeSingularStringField(value: &self._laterRequest) }()
+      case 22: try { try decoder.decodeSingularBoolField(value: &self.isLastZoneChange) }()
       default: break
       }
     }
@@ -10555,6 +10559,9 @@ nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._Mes
     try { if let v = self._laterRequest {
       try visitor.visitSingularStringField(value: v, fieldNumber: 21)
     } }()
+    if self.isLastZoneChange != false {
+      try visitor.visitSingularBoolField(value: self.isLastZoneChange, fieldNumber: 22)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -10570,6 +10577,7 @@ nonisolated extension MessageRevision: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs._zoneChange != rhs._zoneChange {return false}
     if lhs._hostDomain != rhs._hostDomain {return false}
     if lhs._laterRequest != rhs._laterRequest {return false}
+    if lhs.isLastZoneChange != rhs.isLastZoneChange {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -52,4 +52,7 @@ package struct DerivationRules: Hashable, Sendable {
     /// New settings, hosts and zones leave the guests alone that they cannot affect. Below this
     /// level, they stamp each guest with their time, and make it pending for IPAM servers.
     package var derivesAffectedOnly: Bool { level >= Level.v090 }
+
+    /// A snapshot has a zone's last change once, and not again in the revision that made it.
+    package var storesZoneChangesOnce: Bool { level >= Level.v090 }
 }

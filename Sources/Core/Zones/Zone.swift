@@ -53,7 +53,7 @@ package struct Zone: Hashable, Sendable {
     package func sets(where isWanted: (RecordSetKey) -> Bool) -> [RecordSet] {
         var found = sets.filter { isWanted($0.key) }
         if isWanted(soa.key) { found.append(soa) }
-        return found.sorted { $0.key < $1.key }
+        return found.inCanonicalOrder
     }
 
     /// Every record set, the SOA included, in no particular order.
@@ -100,18 +100,19 @@ package struct Zone: Hashable, Sendable {
     /// without the SOA.
     package func keys(differentFrom earlier: Zone?) -> [RecordSetKey] {
         let former = earlier?.sets ?? RecordSetTable()
-        return sets.sets(differentFrom: former).map(\.key).sorted()
-            + former.sets(differentFrom: sets).map(\.key).filter { sets[$0] == nil }.sorted()
+        return sets.sets(differentFrom: former).map(\.key).inCanonicalOrder
+            + former.sets(differentFrom: sets).map(\.key).filter { sets[$0] == nil }
+            .inCanonicalOrder
     }
 
     /// The changes since an earlier version.
     ///
     /// - Parameter authority: the new SOA set, if it is to be among them.
     func difference(from earlier: Zone?, besides authority: [RecordSet] = []) -> ZoneDifference {
-        let keys = keys(differentFrom: earlier).sorted()
+        let keys = keys(differentFrom: earlier).inCanonicalOrder
         return ZoneDifference(
             apex: apex, removed: keys.filter { sets[$0] == nil },
-            changed: (keys.compactMap { sets[$0] } + authority).sorted { $0.key < $1.key },
+            changed: (keys.compactMap { sets[$0] } + authority).inCanonicalOrder,
             former: keys.compactMap { earlier?.sets[$0] })
     }
 

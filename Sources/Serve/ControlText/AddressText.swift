@@ -47,10 +47,11 @@ extension AddressListAnswer: TabularAnswer {
                 claimed[[row.routingDomain, row.address]]?.cells(now: time)
                 ?? [row.address, none, row.routingDomain, none, none, none, none]
             let kind = use.map { Wording.words($0.kind) } ?? "claim"
+            let hinted = row.hintedUse
             let holder =
-                (use?.label ?? none) + HintColumns.remark(on: row.hintedUse)
+                (use?.label ?? none) + HintColumns.remark(on: hinted)
                 + (row.isConflict ? ", in conflict" : "")
-            table.append(claim + [kind, holder] + HintColumns.cells(of: row.hintedUse))
+            table.append(claim + [kind, holder] + HintColumns.cells(of: hinted))
         }
         return rows.isEmpty ? "No address is known to be in use.\n" : table.text
     }

@@ -44,6 +44,36 @@ import Zones
         #expect(test.state.undoableVersion(of: apex) == test.state.index)
     }
 
+    /// The revision of an import has the same undo data as the zone, until the next import. Members
+    /// of 0.8.0 expect both copies.
+    @Test(arguments: [(Level.v080, 2), (Level.v090, 1)])
+    mutating func aSnapshotHasTheLastImportOnce(level: UInt32, copies: Int) throws {
+        test = try StateUnderTest(level: level)
+        func mentions(_ label: String) -> Int {
+            test.state.snapshot().ranges(of: Array("\(label).example.org".utf8)).count
+        }
+        let first = try address("first", 1)
+        try load([first])
+        #expect(mentions("first") == 1 + copies)
+        try load([first, try address("second", 2)])
+        try test.restart()
+        for revision in test.state.revisions.suffix(2).reversed() {
+            #expect(!given.isEmpty)
+            try test.apply(.edit(.undo(order: revision.order)))
+        }
+        #expect(given.isEmpty)
+    }
+
+    /// Swift's strings are equal if only their Unicode normalisation differs.
+    @Test mutating func commentsKeepTheirBytes() throws {
+        try load([])
+        let comments = [try address("a", 1): "caf\u{E9}", try address("b", 2): "cafe\u{301}"]
+        try test.apply(.editRecords(RecordEdit(comments.map { .init($0.key, $0, comment: $1) })))
+        for (set, comment) in comments {
+            #expect(test.state.staticNote(of: set.key)?.comment.utf8.count == comment.utf8.count)
+        }
+    }
+
     /// A small file is imported as an edit of records.
     @Test mutating func anImportOfFewChangesIsUndoneToo() throws {
         let former = try address("a", 1)

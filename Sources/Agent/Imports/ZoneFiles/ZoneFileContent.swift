@@ -263,7 +263,7 @@ extension ZoneFileContent {
 
     /// Warns about SPF records without a TXT copy, which mail servers need (RFC 7208 section 3.1).
     private mutating func reportIdlePolicies() {
-        for key in sets.keys.sorted() where key.type == Self.policy {
+        for key in sets.keys.filter({ $0.type == Self.policy }).sorted() {
             let texts = sets[RecordSetKey(owner: key.owner, type: .txt)]?.data ?? []
             guard Set(texts).isDisjoint(with: sets[key]?.data ?? []) else { continue }
             remark(

@@ -6,7 +6,7 @@ package import Inventory
 /// The address table knows the conflicts of guests. Those of devices also depend on the time and
 /// on this host's settings, so the table cannot have them.
 package struct AddressConflicts {
-    /// Made once, since each copy of a state costs as much as a row of a list.
+    package let state: ReplicatedState
     package let table: AddressTable
     /// The devices that answer at somebody else's address, sorted.
     let ofDevices: [DeviceConflict]
@@ -14,6 +14,7 @@ package struct AddressConflicts {
 
     /// - Parameter isListening: whether `listening.devices` is on.
     package init(in state: ReplicatedState, isListening: Bool, atSeconds now: UInt64) {
+        self.state = state
         table = state.addressTable
         ofDevices = state.deviceConflicts(isListening: isListening, atSeconds: now)
         deviceAddresses = Set(ofDevices.map(\.address))
@@ -22,8 +23,6 @@ package struct AddressConflicts {
     package init(in state: ReplicatedState, files: SettingsProposer?, atSeconds now: UInt64) {
         self.init(in: state, isListening: files.hearsDevices, atSeconds: now)
     }
-
-    package var state: ReplicatedState { table.state }
 
     /// Whether two uses of an address exclude each other.
     package func includes(_ entry: AddressEntry) -> Bool {

@@ -60,10 +60,7 @@ struct ImportPlacement {
         if list.hosts.contains(where: WrittenNames.mayHaveGuess) {
             refuseGuesses(WrittenNames(groups, aliases: list.looseAliases.map(\.name), in: state))
         }
-        for entry in state.manualEntries.sorted(by: { $0.address < $1.address }) {
-            guard let label = entry.name?.labels.first, !isListedInPlace(entry) else { continue }
-            unlisted[Array(label), default: []].append(entry)
-        }
+        findUnlisted()
         for address in addresses {
             settleRivals(at: address)
             if let move = takeMove(by: rows[address] ?? [], to: address) { consider(move) }
@@ -168,8 +165,10 @@ struct ImportPlacement {
     /// Warns of each new entry whose MAC address also has an entry that the list does not mention.
     private mutating func reportTwins() {
         let leaving = Set(moves.values.map(\.entry.address))
-        let rest = state.manualEntries.filter {
-            rows[$0.address] == nil && !leaving.contains($0.address)
+        let macs = Set(rows.values.joined().compactMap(\.interfaceMAC))
+        let rest = state.manualEntries {
+            $0.mac.map(macs.contains) == true && rows[$0.address] == nil
+                && !leaving.contains($0.address)
         }
         let byMAC = Dictionary(grouping: rest, by: \.mac)
         for (address, hosts) in groups where moves[address] == nil {
@@ -193,6 +192,23 @@ struct ImportPlacement {
 
     private func names(in hosts: [ListedHost], at address: ScopedAddress) -> [DomainName] {
         hosts.flatMap(\.names).compactMap { ImportedName($0, line: 0, at: address, in: state).name }
+    }
+
+    /// Collects the entries that a row's name may move.
+    private mutating func findUnlisted() {
+        guard state.hasManualEntries else { return }
+        var labels: Set<ArraySlice<UInt8>> = []
+        for (address, hosts) in groups {
+            for text in hosts.flatMap(\.names) {
+                let label = ImportedName(text, line: 0, at: address, in: state).label
+                if let label { labels.insert(label[...]) }
+            }
+        }
+        let named = state.manualEntries { $0.name?.labels.first.map(labels.contains) == true }
+        for entry in named.sorted(by: { $0.address < $1.address }) {
+            guard let label = entry.name?.labels.first, !isListedInPlace(entry) else { continue }
+            unlisted[Array(label), default: []].append(entry)
+        }
     }
 
     /// Whether a row at the entry's current address has the entry's MAC address or name.

@@ -14,7 +14,9 @@ struct ImportedName {
     /// The text as a fully qualified name; `nil` for a label or a phrase.
     let written: DomainName?
 
-    init(_ text: String, line: Int, at address: ScopedAddress, in state: ReplicatedState) {
+    init(
+        _ text: String, line: Int, at address: ScopedAddress, in state: borrowing ReplicatedState
+    ) {
         self.line = line
         self.text = text
         self.address = address

@@ -10,7 +10,7 @@ extension CededNameAnswer {
 
     /// Describes the name that the operator gave away, and proposes another for the guest; `nil`
     /// unless that is why the guest has no name.
-    init?(_ nameless: MissingName?, of id: GuestID, in state: ReplicatedState) {
+    init?(_ nameless: MissingName?, of id: GuestID, in state: borrowing ReplicatedState) {
         guard let ceded = nameless?.reassigned, let domain = ceded.name.parent else { return nil }
         let stem = "\(ceded.name)".prefix { $0 != "." }.prefix(Self.stemCharacters)
         let usual = "\(stem)-\(state.guests[id]?.guest.kind == .lxc ? "ct" : "vm")"

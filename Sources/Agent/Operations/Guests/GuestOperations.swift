@@ -144,7 +144,7 @@ struct GuestOperations: Sendable {
 
 extension GuestListAnswer.GuestSummary {
     init?(
-        _ entry: GuestEntry, in state: ReplicatedState, aliases index: AliasIndex,
+        _ entry: GuestEntry, in state: borrowing ReplicatedState, aliases index: AliasIndex,
         validator: inout HeardAddressValidator
     ) {
         let guest = entry.guest

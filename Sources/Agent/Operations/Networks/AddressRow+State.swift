@@ -14,20 +14,23 @@ extension AddressRow {
     /// The API's row for one address of the address table, with its holder and other uses.
     ///
     /// - Parameter showsKeys: whether claims have the keys that the caller may see.
-    init(_ address: ScopedAddress, among conflicts: AddressConflicts, showsKeys: Bool = true) {
+    init(
+        _ address: ScopedAddress, among conflicts: borrowing AddressConflicts,
+        showsKeys: Bool = true
+    ) {
         let entry = conflicts.table.entry(of: address)
         self.init(address: address.address.description, routingDomain: address.routingDomain.name)
         if let use = entry.holder {
-            holder = AddressHolder(use, at: address, in: conflicts.table.state, showsKey: showsKeys)
+            holder = AddressHolder(use, at: address, in: conflicts.state, showsKey: showsKeys)
         }
         // An entry stands for the records that were made for it.
-        let own = entry.others.isEmpty ? nil : conflicts.table.state.manualEntry(at: address)?.name
+        let own = entry.others.isEmpty ? nil : conflicts.state.manualEntry(at: address)?.name
         for use in entry.others.prefix(Self.maximumOthers) {
             if case .record(let key, _) = use.usedBy, key.type != .ptr, key.owner == own {
                 continue
             }
             let other = AddressHolder(
-                use, at: address, in: conflicts.table.state, showsKey: showsKeys)
+                use, at: address, in: conflicts.state, showsKey: showsKeys)
             if other.kind != .record || other.name != own?.description { others.append(other) }
         }
         isConflict = conflicts.includes(entry)
@@ -52,15 +55,15 @@ extension AddressRow {
             self.init(address: "\(range.first)", routingDomain: network.routingDomain.name)
             last = "\(range.last)"
             count = UInt64(shown: min(range.last.number - range.first.number, .max - 1) + 1)
-            holder = kept.map { AddressHolder($0, at: first, in: conflicts.table.state) }
+            holder = kept.map { AddressHolder($0, at: first, in: conflicts.state) }
         }
-        self = held.adding(to: self, in: conflicts.table.state)
+        self = held.adding(to: self, in: conflicts.state)
     }
 }
 
 extension AddressHolder {
     fileprivate init(
-        _ use: AddressUse, at address: ScopedAddress, in state: ReplicatedState,
+        _ use: AddressUse, at address: ScopedAddress, in state: borrowing ReplicatedState,
         showsKey: Bool = true
     ) {
         switch use.usedBy {
@@ -130,7 +133,7 @@ extension AddressHolder {
         if kind == .entry || name == entry.name?.description { fingerprint = entry.fingerprint }
     }
 
-    private init(_ set: RecordSetKey, of keyName: String, in state: ReplicatedState) {
+    private init(_ set: RecordSetKey, of keyName: String, in state: borrowing ReplicatedState) {
         let written = state.zones.provisioned.keyed[set].first { $0.keyName == keyName }?
             .writtenSeconds
         let day = written.map { ", written \(Wording.day($0))" } ?? ""

@@ -64,7 +64,8 @@ struct StaticReview {
             let data = current(key)?.presentations.joined(separator: ", ") ?? ""
             return RecordRemark(.warning, "\(key) \(data) has waited for this zone, and is removed")
         }
-        differences = real.keys.sorted().prefix(RecordChangeAnswer.listed).map { key in
+        differences = Array(real.keys).inCanonicalOrder.prefix(RecordChangeAnswer.listed).map {
+            key in
             let wanted = real[key] ?? nil
             return RecordDifference(
                 name: key.owner.description, type: key.type.description, ttl: wanted?.ttlSeconds,

@@ -155,7 +155,7 @@ struct ImportPlan: Sendable {
         var portions: [[RecordSet]] = []
         var portion: [RecordSet] = []
         var octets = 0
-        for set in sets.sorted(by: { $0.key < $1.key }) {
+        for set in sets.inCanonicalOrder {
             let size = set.key.proposalOctets(set)
             if octets + size > portionOctets, !portion.isEmpty {
                 portions.append(portion)

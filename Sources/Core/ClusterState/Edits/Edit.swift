@@ -17,9 +17,9 @@ package enum Edit: Hashable, Sendable {
     /// an undo is only checked when it is applied.
     package func changesAnything(in state: ReplicatedState) throws(Refusal) -> Bool {
         switch self {
-        case .guest(let edit): try !EditPlan(edit, in: state).steps.isEmpty
+        case .guest(let edit): try EditPlan(edit, in: state).changesAnything
         case .entries(let edit):
-            try !EditPlan(edit, in: state).steps.isEmpty || !edit.networks.isEmpty
+            try EditPlan(edit, in: state).changesAnything || !edit.networks.isEmpty
         case .undo(let order): state.revision(order: order)?.isUndone != true
         case .forget(let ids): !ids.isEmpty
         case .mute(let mutings): try !Muting.steps(mutings, in: state).isEmpty

@@ -92,7 +92,7 @@ extension EditPlan {
         }
         let wanted = moves.filter { isImport || $0.observedConflict(in: state) == nil }
         addMoves(feasibleMoves(wanted), restamping: !isImport)
-        for key in changes.keys.sorted() where !isImport && key.type == .ptr {
+        for key in changes.keys.filter({ !isImport && $0.type == .ptr }).inCanonicalOrder {
             handlePTRChange(key)
         }
         for key in changes.keys { records[key] = nil }

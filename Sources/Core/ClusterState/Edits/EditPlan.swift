@@ -18,15 +18,23 @@ struct EditPlan {
         self.state = state
     }
 
+    /// Whether there is a step; quicker than making them all.
+    var changesAnything: Bool {
+        entries.contains { !step(at: $0.key, to: $0.value).changesNothing } || !steps.isEmpty
+    }
+
+    private func step(at address: ScopedAddress, to entry: ManualEntry?) -> EditStep {
+        .entry(address, from: state.entries.all[address], to: entry)
+    }
+
     /// The steps, in an order that is the same on every node.
     var steps: [EditStep] {
-        let entrySteps = entries.sorted { $0.key < $1.key }.map { address, entry in
-            EditStep.entry(address, from: state.entries.all[address], to: entry)
-        }
+        let entrySteps = entries.keys.sorted().map { step(at: $0, to: entries[$0] ?? nil) }
         let guestSteps = overrides.sorted { $0.key < $1.key }.map { id, new in
             EditStep.overrides(id, from: state.guests[id]?.guest.overrides ?? new, to: new)
         }
-        let recordSteps = records.sorted { $0.key < $1.key }.map { key, set in
+        let recordSteps = Array(records.keys).inCanonicalOrder.map { key in
+            let set = records[key] ?? nil
             let former = state.record(at: StaticKey(key))
             let comment = state.staticNote(of: renamedFrom[key] ?? key)?.comment ?? ""
             return EditStep.record(

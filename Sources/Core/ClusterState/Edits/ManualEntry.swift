@@ -120,6 +120,9 @@ extension ReplicatedState {
     /// The operator's entries, in no particular order.
     package var manualEntries: [ManualEntry] { entries.all.keys.compactMap(manualEntry) }
 
+    /// Whether the operator has made any entry.
+    package var hasManualEntries: Bool { !entries.all.isEmpty }
+
     /// The entries that meet a condition with the names that they were given, whether or not they
     /// still have those; in no particular order.
     package func manualEntries(where isWanted: (ManualEntry) -> Bool) -> [ManualEntry] {

@@ -260,7 +260,8 @@ extension ReplicatedState {
         let batches = sorted.batches().map { batch in
             SnapshotRecord.ownEntries(.with { $0.entries = batch.map(\.message) })
         }
-        return batches + revisions.map { .revision($0.message) }
+        let lastChanges = rules.storesZoneChangesOnce ? staticIndex.zoneChanges : [:]
+        return batches + revisions.map { .revision($0.message(beside: lastChanges)) }
     }
 
     mutating func restore(_ message: MessageOwnEntries) throws(ClusterStateError) {
@@ -279,17 +280,31 @@ extension ReplicatedState {
                 seconds: message.seconds, person: message.person, request: message.request,
                 steps: steps, isUndone: message.isUndone,
                 undoneOrder: message.hasUndoneOrder ? message.undoneOrder : nil,
-                zoneChange: message.hasZoneChange
-                    ? try ZoneChangeRecord(message.zoneChange, after: nil, beside: StaticRecords())
-                    : nil,
+                zoneChange: try zoneChange(of: message, with: steps),
                 hostDomain: message.hasHostDomain
                     ? try FieldReading.name(message.hostDomain, "revision.host_domain") : nil,
                 laterIrreversibleRequest: message.hasLaterRequest ? message.laterRequest : nil))
     }
+
+    /// Reads a revision's undo data, and shares it with the zone's last change if they are equal.
+    private func zoneChange(
+        of message: MessageRevision, with steps: [EditStep]
+    ) throws(ClusterStateError) -> ZoneChangeRecord? {
+        let last: ZoneChangeRecord? =
+            if case .zone(let apex)? = steps.first { staticIndex.zoneChanges[apex] } else { nil }
+        if message.isLastZoneChange {
+            return try FieldReading.require(last, "revision.is_last_zone_change")
+        }
+        guard message.hasZoneChange else { return nil }
+        let own = try ZoneChangeRecord(message.zoneChange, after: nil, beside: StaticRecords())
+        return own == last ? last : own
+    }
 }
 
 extension Revision {
-    fileprivate var message: MessageRevision {
+    /// - Parameter lastChanges: the changes of zones that the snapshot has already.
+    fileprivate func message(beside lastChanges: [DomainName: ZoneChangeRecord]) -> MessageRevision
+    {
         var message = MessageRevision()
         message.order = order
         message.seconds = seconds
@@ -301,7 +316,10 @@ extension Revision {
         if let hostDomain { message.hostDomain = hostDomain.description }
         if let laterIrreversibleRequest { message.laterRequest = laterIrreversibleRequest }
         if let undoneOrder { message.undoneOrder = undoneOrder }
-        if let zoneChange, case .zone(let apex)? = steps.first {
+        guard let zoneChange, case .zone(let apex)? = steps.first else { return message }
+        if zoneChange == lastChanges[apex] {
+            message.isLastZoneChange = true
+        } else {
             message.zoneChange = zoneChange.message(of: zoneChange.formerSets[...], for: apex)
         }
         return message

@@ -116,10 +116,12 @@ extension NetworkResolver {
         guard !declared.contains(where: { $0.contains(address) }) else {
             return nil
         }
-        let around = observedPools.filter {
-            $0.routingDomain == address.routingDomain && $0.subnet.contains(address.address)
+        let around = sightings {
+            $0.pool.subnet.contains(address.address)
+                && $0.pool.routingDomain == address.routingDomain
         }
-        guard let prefix = around.map(\.subnet).max(by: { $0.prefixLength < $1.prefixLength })
+        let prefixes = around.map(\.key.pool.subnet)
+        guard let prefix = prefixes.max(by: { $0.prefixLength < $1.prefixLength })
         else { return nil }
         return prefix.hostNumbers.contains(address.address.number) ? nil : prefix
     }
@@ -128,9 +130,14 @@ extension NetworkResolver {
 
     /// The networks observed on guests' NICs and hosts' links, with a count for each. Addresses
     /// that are known only from traffic are left out.
-    private var sightings: Sightings {
-        Array(state.guestAddresses.networkSightingCounts).filter { !$0.key.isHeard }
-            + state.links.values.flatMap(\.networkSightings).map { (key: $0, value: 1) }
+    private var sightings: Sightings { sightings { _ in true } }
+
+    private func sightings(where isWanted: (NetworkSighting) -> Bool) -> Sightings {
+        let ofGuests: Sightings = state.guestAddresses.networkSightingCounts.filter {
+            !$0.key.isHeard && isWanted($0.key)
+        }
+        return ofGuests
+            + state.links.values.flatMap(\.networkSightings).filter(isWanted).map { ($0, 1) }
     }
 
     /// The networks inferred from addresses that are known only from traffic, with a count for

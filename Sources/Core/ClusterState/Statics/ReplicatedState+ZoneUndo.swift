@@ -203,7 +203,7 @@ extension ReplicatedState {
         if rules.replay.undoesZoneChangesWhole { record.sideEffects = followed }
         let isAdded = zone != nil && zones.zones[apex] == nil
         let copied = isAdded ? delegation(of: apex, as: zone) : []
-        record.formerSets = copied.union(changes.keys).sorted().map { key in
+        record.formerSets = Array(copied.union(changes.keys)).inCanonicalOrder.map { key in
             let staticKey = zones.place(of: key, in: apex)
             // The zone around it has its own copy: nothing has to be given back to it.
             return ZoneChangeRecord.FormerSet(

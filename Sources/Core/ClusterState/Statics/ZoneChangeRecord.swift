@@ -7,12 +7,30 @@ package import Zones
 struct ZoneChangeRecord: Hashable, Sendable {
     /// One set as it was before.
     struct FormerSet: Hashable, Sendable {
+        /// Stored out of line, since most sets of an import are new, and have none.
+        private indirect enum Content: Hashable {
+            case stored(RecordSet?, comment: String)
+        }
+
         let key: RecordSetKey
-        /// The set before the change; `nil` if there was none.
-        let set: RecordSet?
-        let comment: String
         /// The change removed the set; otherwise it put one in its place.
         let wasRemoved: Bool
+        private let content: Content?
+
+        init(key: RecordSetKey, set: RecordSet?, comment: String, wasRemoved: Bool) {
+            self.key = key
+            self.wasRemoved = wasRemoved
+            content = set == nil && comment.isEmpty ? nil : .stored(set, comment: comment)
+        }
+
+        /// The set before the change; `nil` if there was none.
+        var set: RecordSet? {
+            if case .stored(let set, _)? = content { set } else { nil }
+        }
+
+        var comment: String {
+            if case .stored(_, let comment)? = content { comment } else { "" }
+        }
     }
 
     /// The static zone before the change; `nil` if there was none.

@@ -51,7 +51,7 @@ package struct SignedZone: Hashable, Sendable {
     package var sets: RecordSetTable { content.sets }
 
     /// Every set in canonical order.
-    package var allSets: [RecordSet] { sets.sorted { $0.key < $1.key } }
+    package var allSets: [RecordSet] { Array(sets).inCanonicalOrder }
 
     /// The size of all sets in a zone transfer, in octets.
     var setsOctets: Int { content.octets }

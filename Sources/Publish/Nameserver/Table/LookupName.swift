@@ -1,4 +1,5 @@
 import DNSWire
+import Records
 
 /// A name to look up in the table: its key and, for each of its ancestors, where the key ends, how
 /// long the name is on the wire, and its hash. The room is allocated once and used for every query;
@@ -171,4 +172,11 @@ struct LookupName: ~Copyable {
             }
         }
     }
+}
+
+extension OrderKey {
+    /// The longest key: 253 octets of label content, all escaped, and a zero for each label.
+    fileprivate static let maximumOctets = 512
+    /// The most labels of a name, the root's not counted.
+    fileprivate static let maximumLabels = 127
 }

@@ -27,7 +27,7 @@ extension AddressTable {
     /// there is one, since Proxmox gives a free VMID to the next guest.
     private func hasGuest(_ entry: SDNEntry) -> Bool {
         let exists = { (id: GuestID) in
-            state.guests[id].map { $0.goneAtSeconds == nil || $0.isMissing } ?? false
+            self.state.guests[id].map { $0.goneAtSeconds == nil || $0.isMissing } ?? false
         }
         if let mac = entry.mac {
             return state.guestIndex.byMAC[mac]?.contains(where: exists) ?? false

@@ -6,8 +6,14 @@ import Zones
 /// - who holds an address: `entry(of:)`
 /// - which conflicts there are: `conflicts`
 /// - what speaks against giving an address to a requester: `blockingUse(of:for:)`
-package struct AddressTable {
+///
+/// It is a class, since each copy of a state costs as much as a row of a list.
+package final class AddressTable: Sendable {
     package let state: ReplicatedState
+
+    init(state: ReplicatedState) {
+        self.state = state
+    }
 
     /// An address with its holder: the first use in the order of `UseKind`. Of several guests that
     /// is the one that gets the address, and none if it is claimed for another MAC address.
