@@ -104,6 +104,8 @@ def stage(name: str) -> list[Recipe]:
     rename = "pipamctl guest set 1003 --name new{n}"
     return [
         Recipe(work(f"at rest, PowerDNS {name}", rest), together=True),
+        # The first change after much work also brings a snapshot.
+        Recipe(Command(rename, until=is_renamed, is_timed=False), needed=True, once=True),
         Recipe(Command(rename, label=f"one rename, PowerDNS {name}", until=is_renamed)),
         Recipe(Command("pipamctl address claim pool --key new{n}", label=f"a claim, {name}")),
         Recipe(Command("pipamctl conflicts", label=f"conflicts, {name}")),
