@@ -29,6 +29,9 @@ from rig.waiting import wait
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 PVE = pathlib.Path('/etc/pve')
 COPIES = pathlib.Path('/run/pipam-files')
+# The copies belong to pve2. Another host must not find its token there.
+WITHOUT_COPIES = ('unshare', '--mount', 'sh', '-c',
+                  f'mount -t tmpfs tmpfs {COPIES} && exec "$@"', '-')
 CONFIGURATION = """
 data_dir = "/run/{name}/state"
 control.socket = "/run/{name}/s"
@@ -78,10 +81,10 @@ class Host(Control):
         return subprocess.run([self.program, 'enroll', '--if-shared', '--config', self.file],
                               check=False, capture_output=True, text=True, timeout=60)
 
-    def start(self):
+    def start(self, *wrapper):
         with open(self.directory / 'log', 'ab') as log:
             self.process = subprocess.Popen(
-                [self.program, 'run', '--config', self.file], stdout=log, stderr=log)
+                [*wrapper, self.program, 'run', '--config', self.file], stdout=log, stderr=log)
 
     def problems(self):
         """Its problems and notices, by their codes."""
@@ -216,7 +219,7 @@ def carry_out(program):
 
     a_new_certificate_is_followed(host)
     missing_files_put_nothing_aside(host, cluster)
-    first.start()
+    first.start(*WITHOUT_COPIES)
     the_host_joins_a_cluster(host, cluster)
     a_provider_is_written_once(host)
     an_sdn_gateway_is_named(host)
