@@ -67,7 +67,7 @@ func module(
 
 /// The rules and the replicated state. These targets use no clock, file or socket.
 let core: [Target] = [
-    module("Core/Problems", settings: memorySafe),
+    module("Core/Problems", "Inventory", settings: memorySafe),
     module("Core/Inventory", settings: memorySafe),
     module("Core/Bridging", "Inventory", settings: memorySafe),
     module("Core/Planning", "Problems", "Inventory", settings: memorySafe),
@@ -109,7 +109,7 @@ let edges: [Target] = [
     module(
         "Serve/Control", "GuardedFiles", "TerminalText", "CSystemCalls", "Inventory", "URLEncoding",
         "HTTPClient"),
-    module("Serve/ControlText", "Problems", "Control", "TerminalText"),
+    module("Serve/ControlText", "Problems", "Inventory", "Control", "TerminalText"),
     module(
         "Serve/ResolverSetup", "Problems", "Control", "Inventory", "TerminalText", "Threads",
         "Sockets", "CSystemCalls", "DNSWire"),
@@ -324,7 +324,7 @@ let tests: [Target] = [
     .target(
         name: "TestSupport", dependencies: ["Inventory", "Planning", "Records", "Zones"],
         path: "Tests/Support/TestSupport", swiftSettings: strict),
-    suite("Core/ProblemsTests", "Problems"),
+    suite("Core/ProblemsTests", "Problems", "Inventory"),
     suite("Core/InventoryTests", "Inventory", "TestSupport"),
     suite("Core/PlanningTests", "Inventory", "Planning", "Records", "ClusterState", "TestSupport"),
     suite("Serve/WebServingTests", "WebServing", "Control"),
@@ -467,13 +467,13 @@ let tests: [Target] = [
         "ForeignZones", "JSON"),
     // The control API with a fake agent behind it.
     .executableTarget(
-        name: "control-fixture", dependencies: ["Control", "ControlServing", log],
+        name: "control-fixture", dependencies: ["Control", "ControlServing", "Inventory", log],
         path: "Tests/Support/control-fixture", swiftSettings: strict),
     suite("Serve/ResolverSetupTests", "Control", "Inventory", "ResolverSetup", "TerminalText"),
     suite(
         "Serve/ControlTests", "Control", "ControlText", "ControlServing", "HTTPClient",
         "HTTPServer", "TerminalText", "CSystemCalls", "TestServers", "TestSupport", "Threads",
-        "control-fixture", "JSON", log),
+        "control-fixture", "Inventory", "JSON", log),
     // Foreman's requests, with a made-up cluster behind them.
     suite(
         "Serve/SmartProxyTests", "SmartProxy", "Inventory", "HTTPServer", "HTTPClient", "OpenSSL",

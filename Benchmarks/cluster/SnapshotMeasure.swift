@@ -85,7 +85,7 @@ enum SnapshotMeasure {
 
     private static func report(_ number: Int, comment: String = "") throws -> GuestReport {
         var guest = Guest(
-            id: GuestID(cluster: cluster, vmid: UInt32(number + 100), incarnation: ""),
+            id: GuestID(vmid: VMID(UInt32(number + 100), at: .lone), incarnation: ""),
             kind: .qemu, node: "pve\(number % 10)")
         guest.name = "guest\(number)"
         guest.comment = comment

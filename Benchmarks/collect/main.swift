@@ -30,7 +30,7 @@ settings.containerInterval /= speed
 settings.agentTimeout /= speed
 settings.maximumRoutineCalls *= Double(speed)
 
-let source = try ProxmoxSource(settings: settings, cluster: ClusterID(high: 0, low: 1))
+let source = try ProxmoxSource(settings: settings, site: .lone)
 let clock = ContinuousClock()
 let start = clock.now
 let collection = try await source.collect(.full)

@@ -36,7 +36,7 @@ func address(_ number: Int, in network: Int) -> String {
 }
 
 func guest(_ number: Int, cluster: ClusterID) -> IPAMGuest {
-    let id = GuestID(cluster: cluster, vmid: UInt32(1_000 + number), incarnation: "bench")
+    let id = GuestID(vmid: VMID(UInt32(1_000 + number), at: .lone), incarnation: "bench")
     var guest = IPAMGuest(id: id, kind: .qemu, name: "vm\(number)", runState: .running)
     guest.virtualCPUs = 2
     guest.memoryBytes = 2 << 30

@@ -387,6 +387,7 @@ extension ClaimRequest {
             pool: claim.pool, key: claim.key, strategy: .outside([claim.address]),
             isOffer: claim.isOffer, followsGuest: claim.followsGuest)
         guest = claim.guest
+        site = claim.site
         requestingUser = claim.requestingUser
     }
 }

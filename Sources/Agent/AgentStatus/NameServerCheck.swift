@@ -11,11 +11,11 @@ import Zones
 package enum NameServerCheck {
     /// The problem and its remedy if NS records are known to miss the name server; else `nil`.
     package static func problem(
-        _ state: borrowing ReplicatedState, _ configuration: Configuration, node: String
+        _ state: borrowing ReplicatedState, _ configuration: Configuration, on id: HostID
     ) -> Problem? {
         guard state.settings.zones.nameServers.isEmpty, !state.zones.zones.isEmpty,
             let places = places(configuration.nameserver),
-            let host = state.hosts.first(where: { $0.name == node })
+            let host = state.hosts.first(where: { $0.id == id }), id.site == state.sites.home
         else { return nil }
         return problem(places, host.addresses, host: host.name)
     }

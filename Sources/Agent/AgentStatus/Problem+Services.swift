@@ -1,3 +1,4 @@
+package import Inventory
 package import Problems
 package import ProviderDescriptors
 import TerminalText
@@ -92,7 +93,7 @@ extension Problem {
     }
 
     /// Another program keeps removing these address tags from a guest.
-    package static func addressTagRemoved(from vmid: UInt32, label: String, tags: [String])
+    package static func addressTagRemoved(from vmid: VMID, label: String, tags: [String])
         -> Problem
     {
         Problem(

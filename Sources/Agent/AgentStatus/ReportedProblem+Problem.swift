@@ -1,4 +1,5 @@
 package import Control
+package import Inventory
 package import Problems
 
 extension ReportedProblem {
@@ -26,7 +27,7 @@ extension ReportedProblem.Explanation {
     /// - Parameter summary: what to say in place of the problem's own summary.
     /// - Parameter label: what to call the guest with a VMID.
     package init(
-        _ problem: Problem, summary: Phrase? = nil, guest: String?, label: (UInt32) -> String?
+        _ problem: Problem, summary: Phrase? = nil, guest: String?, label: (VMID) -> String?
     ) {
         let remedies = problem.remedies.map { remedy in
             ProblemRemedy(
@@ -91,7 +92,9 @@ extension ReportedProblem.Subject {
         switch subject {
         case .agent, .api, .guests: break
         case .host(let name): host = name
-        case .guest(let vmid): guest = vmid
+        case .guest(let vmid):
+            guest = vmid.number
+            site = vmid.site.key
         case .zone(let name): zone = name
         case .provider(let name, let part):
             provider = name

@@ -38,13 +38,15 @@ package struct MemberHostReporter: Sendable {
         }
     }
 
-    /// The hosts, with the members that are missing among them; `nil` if none is.
+    /// This site's hosts, with the members that are missing among them; `nil` if none is.
     private func hostsWithMissingMembers() async -> [Host]? {
-        await stateStore.read { state in
-            let known = Set(state.hosts.map(\.name))
-            let new = state.memberList.filter { $0.successor == nil && !known.contains($0.name) }
-                .compactMap(Host.init)
-            return new.isEmpty ? nil : state.hosts + new
+        await stateStore.read { [site = stateStore.site] state in
+            let hosts = state.hosts(at: site)
+            let known = Set(hosts.map(\.id))
+            let new = state.memberList.filter {
+                $0.successor == nil && $0.host.site == site && !known.contains($0.host)
+            }.compactMap(Host.init)
+            return new.isEmpty ? nil : hosts + new
         }
     }
 }
@@ -54,6 +56,6 @@ extension Host {
     fileprivate init?(_ member: Member) {
         let addresses = member.addresses.compactMap { IPAddress(MemberAddress($0)?.host ?? "") }
         guard member.kind == .full, !addresses.isEmpty else { return nil }
-        self.init(name: member.name, addresses: Set(addresses).sorted())
+        self.init(name: member.host.name, addresses: Set(addresses).sorted())
     }
 }

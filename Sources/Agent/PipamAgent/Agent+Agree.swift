@@ -49,14 +49,8 @@ extension Agent {
         handlers.answerMail = { await mail.answer($0) }
         handlers.handsOverVote = { files.loaded.configuration.handsOverVote }
         handlers.providers = { files.loaded.providers }
-        handlers.installation = {
-            guard let id = cluster.current?.cluster else { return nil }
-            return await files.loaded.installation(cluster: id)
-        }
-        handlers.listHosts = {
-            guard let id = cluster.current?.cluster else { return nil }
-            return await files.loaded.hostList(cluster: id)
-        }
+        handlers.installation = { await files.loaded.installation(site: stateStore.site) }
+        handlers.listHosts = { await files.loaded.hostList(site: stateStore.site) }
         handlers.adoptRestore = { await awaitRestoredMarks() }
         return handlers
     }
@@ -67,11 +61,12 @@ extension Agent {
         for command in applied.commands {
             logger.log(command.changes)
             signing.results.count(command.body)
-            if command.body.adoptsOwnershipMarks { marks.send() }
+            if command.body.adoptsOwnershipMarks { activityOutdated.send() }
             if command.body.mayEndClaims { claimsEnded.send() }
         }
         // A host that catches up by a snapshot does not see the restore in it.
-        if applied.hasFormerCluster { marks.send() }
+        if applied.hasFormerCluster { activityOutdated.send() }
+        if observedSite.differs(from: stateStore.site) { activityOutdated.send() }
         let isBraked = parts.current.problems.all.contains { $0.code == .zoneBrake }
         if applied.commands.contains(where: { $0.held.isEmpty == isBraked }) {
             problemsChanged.send()

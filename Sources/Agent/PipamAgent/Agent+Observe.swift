@@ -34,7 +34,7 @@ extension Agent {
                 // A later activity has replaced this one already.
                 guard !Task.isCancelled else { return nil }
                 show(activity, under: loaded)
-                await checkMarks()
+                await checkActivity()
                 parts.set(loaded.problems, of: .configuration)
                 return activity
             } catch {
@@ -54,11 +54,12 @@ extension Agent {
         guard let id = cluster.current?.cluster else {
             preconditionFailure("there is no cluster yet")
         }
+        let site = stateStore.site
         let isAsked = loaded.sourceProblem == nil && !loaded.isHostAlone
         let proposer = GuestProposer(
-            GuestMerge(loaded.configuration, cluster: id), stateStore: stateStore,
+            GuestMerge(loaded.configuration, site: site), stateStore: stateStore,
             split: cluster.split)
-        let watch = isAsked ? try watch(for: loaded, cluster: id, proposer) : nil
+        let watch = isAsked ? try watch(for: loaded, proposer) : nil
         let hostWatch = HostWatch(
             view: host, configuration: loaded.configuration, proposer: proposer,
             stateStore: stateStore,
@@ -95,6 +96,7 @@ extension Agent {
 
     /// Registers an activity's providers and IPAM servers with the control API and the status.
     func show(_ activity: Activity, under loaded: ConfigurationFile.Loaded) {
+        observedSite.record(activity)
         let loops = activity.publishing
         reconcilers.replace(with: loops.map { ($0.reconciler, $0.signal) })
         let hasOtherMarks = !addressServers.use(marksOf: activity.markingCluster)
@@ -124,11 +126,11 @@ extension Agent {
     }
 
     private func watch(
-        for loaded: ConfigurationFile.Loaded, cluster id: ClusterID, _ proposer: GuestProposer
+        for loaded: ConfigurationFile.Loaded, _ proposer: GuestProposer
     ) throws -> ClusterWatch {
         try loaded.configuration.proxmox.checkCA()
         return ClusterWatch(
-            source: try loaded.makeSource(cluster: id), stateStore: stateStore,
+            source: try loaded.makeSource(site: proposer.site), stateStore: stateStore,
             proposer: proposer, configuration: loaded.configuration,
             fallbackHosts: Self.fallbackHosts(loaded.configuration), requests: requests, host: host,
             assignment: { [cluster] in await cluster.watchAssignment() },

@@ -22,20 +22,21 @@ extension Agent {
                 path: loaded.path, parts: parts, manager: manager, logger: logger,
                 reload: { try await reload(isAskedFor: true) }),
             BackgroundService { await access.run() },
-            BackgroundService { await followRestoredMarks() },
+            BackgroundService { await renewOutdatedActivity() },
             BackgroundService { await retryReading() },
         ]
     }
 
     /// Reloads the configuration after each restore of a backup, so that all providers are compared
-    /// again: entries with the lost cluster's ownership marks are now ours.
-    private func followRestoredMarks() async {
+    /// again: entries with the lost cluster's ownership marks are now ours. The same follows a
+    /// change of this node's site, so that its guests are reported as that site's.
+    private func renewOutdatedActivity() async {
         while !Task.isCancelled {
-            await marks.wait(until: .now + .seconds(86_400))
+            await activityOutdated.wait(until: .now + .seconds(86_400))
             guard !Task.isCancelled else { return }
             await readAgain()
             // A mistake in the files must not hold the marks back.
-            if await !usesPresentMarks() { try? await adopt(files.loaded) }
+            if await isActivityOutdated() { try? await adopt(files.loaded) }
         }
     }
 
@@ -48,9 +49,13 @@ extension Agent {
         }
     }
 
-    /// Has the providers made again if a restore was applied while they were being made.
-    func checkMarks() async {
-        if await !usesPresentMarks() { marks.send() }
+    /// Has the activity made again if marks or site have changed while it was being made.
+    func checkActivity() async {
+        if await isActivityOutdated() { activityOutdated.send() }
+    }
+
+    private func isActivityOutdated() async -> Bool {
+        await !usesPresentMarks() || observedSite.differs(from: stateStore.site)
     }
 
     private func usesPresentMarks() async -> Bool {
@@ -101,7 +106,7 @@ extension Agent {
             }
             show(activity, under: new)
             replacements.continuation.yield(activity)
-            await checkMarks()
+            await checkActivity()
         } else if loaded.configuration.cluster.role == .full {
             // The settings are proposed once there is a cluster.
             try await files.replace(with: new)

@@ -4,6 +4,7 @@ import ClusterState
 import ConfigurationFiles
 import Consensus
 import GuestObservation
+import Inventory
 import Logging
 import Monitor
 import Nameserver
@@ -57,7 +58,9 @@ extension Agent {
             await others
         }
         subjects.onlineHosts = {
-            await presence.onlineHosts(files.loaded, cluster: cluster.current?.cluster)
+            let site = stateStore.site
+            let names = await presence.onlineHosts(files.loaded, at: site)
+            return Set(names.map { "\(HostID($0, at: site))" })
         }
         subjects.guestExists = { await presence.exists($0, files.loaded) }
         subjects.counters.statistics = { statistics.server?.statistics }

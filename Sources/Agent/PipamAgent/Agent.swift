@@ -46,8 +46,10 @@ package struct Agent: Sendable {
     let copyGuard: CopyGuard
     let updateNotices: UpdateNotices
     let comparison = ComparisonResults()
-    /// Sent when a restored backup makes another cluster's entries at providers ours.
-    let marks = Signal()
+    /// Sent when the activity may be for other ownership marks, or another site, than the state
+    /// says.
+    let activityOutdated = Signal()
+    let observedSite = ObservedSite()
     let proxyLog = RequestLog()
     let hints = DeviceHints.ofThisHost()
     let reservationsChanged = (forFiles: Signal(), forLeases: Signal())

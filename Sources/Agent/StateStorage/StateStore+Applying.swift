@@ -42,6 +42,7 @@ extension StateStore: StateMachine {
             }
             if entry.index == awaitedDigestIndex { beginHashing() }
         }
+        updateSite()
         preparer?(state)
         if state.replay != nil || summary.isAdopted {
             // These zones differ from the published ones by more than the commands say.
@@ -61,7 +62,7 @@ extension StateStore: StateMachine {
     private func apply(_ octets: [UInt8], at index: UInt64, _ actions: inout [Submissions.Action])
         throws -> Applied
     {
-        let proposal = try Proposal(decoding: octets, cluster: state.cluster)
+        let proposal = try Proposal(decoding: octets)
         let contexts = recorder?.contexts(of: proposal, at: index, in: state)
         let context =
             reportedSteps.isEmpty
@@ -91,7 +92,7 @@ extension StateStore: StateMachine {
     package func completed(by commands: [StoredCommand]) throws -> ReplicatedState {
         var whole = state
         for command in commands where command.index > whole.index {
-            let proposal = try Proposal(decoding: command.octets, cluster: whole.cluster)
+            let proposal = try Proposal(decoding: command.octets)
             let contexts = recorder?.contexts(of: proposal, at: command.index, in: whole)
             let applied = try Migration.apply(proposal, at: command.index, to: &whole)
             recorder?.record(applied, contexts, in: whole)
@@ -131,6 +132,7 @@ extension StateStore: StateMachine {
         lastEntry = LogPosition(index: descriptor.index, term: descriptor.term)
         changedIndex = state.index
         recorder?.restored(state, atSeconds: WallClock.nowSeconds())
+        updateSite()
         preparer?(state)
         replaceZones(after: before)
         wakeReaders()

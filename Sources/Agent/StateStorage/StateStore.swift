@@ -2,6 +2,7 @@ package import ClusterState
 package import Consensus
 package import Inventory
 import Records
+import Synchronization
 import Threads
 package import Zones
 
@@ -33,6 +34,9 @@ package actor StateStore {
     package private(set) var isCopy = false
     /// What this node's loops keep failing at. It is here since every loop has the store.
     package nonisolated let failures = OngoingFailures()
+    /// The storage of `site`.
+    let ownSite = Mutex(SiteID.lone)
+
     var submissions: Submissions
     var log: (any CommandLog)?
     var waiters: [UInt64: CheckedContinuation<Submissions.Resolution, Never>] = [:]
@@ -115,6 +119,16 @@ package actor StateStore {
         self.init(node: NodeID(high: 0, low: 0), incarnation: 0) { _ in }
         self.state = state
         isCopy = true
+        updateSite()
+    }
+
+    /// This node's site, as of the last entry that was applied.
+    package nonisolated var site: SiteID { ownSite.withLock { $0 } }
+
+    /// Follows the state after this node has joined, or its site has got a name.
+    func updateSite() {
+        let site = state.site(of: submissions.node)
+        ownSite.withLock { $0 = site }
     }
 
     /// Whether no submission waits for its outcome.

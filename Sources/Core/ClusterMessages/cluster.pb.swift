@@ -526,6 +526,14 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     set {_uniqueStorage()._body = .adopt(newValue)}
   }
 
+  package var addSite: MessageAddSite {
+    get {
+      if case .addSite(let v)? = _storage._body {return v}
+      return MessageAddSite()
+    }
+    set {_uniqueStorage()._body = .addSite(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Body: Equatable, Sendable {
@@ -580,6 +588,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     case reportResolver(MessageWatchedResolver)
     case settleTransfers(MessageSettleTransfers)
     case adopt(MessageAdopt)
+    case addSite(MessageAddSite)
 
   }
 
@@ -613,6 +622,9 @@ package nonisolated struct MessageHostLinks: Sendable {
 
   /// The host's addresses that no link lists. From level 8 on.
   package var furtherAddresses: [String] = []
+
+  /// Only in snapshots: a report is about the site of its proposer.
+  package var site: String = String()
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -919,6 +931,8 @@ package nonisolated struct MessageDevice: Sendable {
 
     /// 0 if the frames were in no VLAN, or that is not known.
     package var vlan: UInt32 = 0
+
+    package var site: String = String()
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1552,6 +1566,8 @@ package nonisolated struct MessageOrphanedAliases: Sendable {
   package var aliases: [String] = []
 
   package var goneAtSeconds: UInt64 = 0
+
+  package var site: String = String()
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -3781,6 +3797,8 @@ package nonisolated struct MessageJoinRequest: Sendable {
 
   package var level: UInt32 = 0
 
+  package var site: String = String()
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -3799,6 +3817,57 @@ package nonisolated struct MessageAllowReplacement: Sendable {
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+}
+
+/// Lets the hosts of another Proxmox installation become members. From level 9 on.
+package nonisolated struct MessageAddSite: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var site: String = String()
+
+  /// The name of the site that is there already, which may get it by this command.
+  package var home: String = String()
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+}
+
+/// A site other than home. From level 9 on.
+package nonisolated struct MessageSite: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var name: String = String()
+
+  package var sdn: MessageReportSDN {
+    get {_sdn ?? MessageReportSDN()}
+    set {_sdn = newValue}
+  }
+  /// Returns true if `sdn` has been explicitly set.
+  package var hasSdn: Bool {self._sdn != nil}
+  /// Clears the value of `sdn`. Subsequent reads from it will return its default value.
+  package mutating func clearSdn() {self._sdn = nil}
+
+  /// The networks of its SDN, as a change of none.
+  package var sdnNetworks: MessageChangeSDN {
+    get {_sdnNetworks ?? MessageChangeSDN()}
+    set {_sdnNetworks = newValue}
+  }
+  /// Returns true if `sdnNetworks` has been explicitly set.
+  package var hasSdnNetworks: Bool {self._sdnNetworks != nil}
+  /// Clears the value of `sdnNetworks`. Subsequent reads from it will return its default value.
+  package mutating func clearSdnNetworks() {self._sdnNetworks = nil}
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _sdn: MessageReportSDN? = nil
+  fileprivate var _sdnNetworks: MessageChangeSDN? = nil
 }
 
 package nonisolated struct MessageMember: Sendable {
@@ -3849,6 +3918,8 @@ package nonisolated struct MessageMember: Sendable {
 
   /// As in ReportMember.
   package var isUninstalled: Bool = false
+
+  package var site: String = String()
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -4038,6 +4109,8 @@ package nonisolated struct MessageClaimedGuest: Sendable {
   /// Clears the value of `matchedVmid`. Subsequent reads from it will return its default value.
   package mutating func clearMatchedVmid() {self._matchedVmid = nil}
 
+  package var site: String = String()
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -4198,6 +4271,12 @@ package nonisolated struct MessageClaimAddress: @unchecked Sendable {
   package var hasChosen: Bool {_storage._chosen != nil}
   /// Clears the value of `chosen`. Subsequent reads from it will return its default value.
   package mutating func clearChosen() {_uniqueStorage()._chosen = nil}
+
+  /// Who asks; also the site of `takes_over`.
+  package var site: String {
+    get {_storage._site}
+    set {_uniqueStorage()._site = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -4375,80 +4454,100 @@ package nonisolated struct MessageClaimAction: Sendable {
   fileprivate var _grantedAtIndex: UInt64? = nil
 }
 
-package nonisolated struct MessageClaim: Sendable {
+package nonisolated struct MessageClaim: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
   package var pool: MessageAddressPool {
-    get {_pool ?? MessageAddressPool()}
-    set {_pool = newValue}
+    get {_storage._pool ?? MessageAddressPool()}
+    set {_uniqueStorage()._pool = newValue}
   }
   /// Returns true if `pool` has been explicitly set.
-  package var hasPool: Bool {self._pool != nil}
+  package var hasPool: Bool {_storage._pool != nil}
   /// Clears the value of `pool`. Subsequent reads from it will return its default value.
-  package mutating func clearPool() {self._pool = nil}
+  package mutating func clearPool() {_uniqueStorage()._pool = nil}
 
   package var key: MessageClaimKey {
-    get {_key ?? MessageClaimKey()}
-    set {_key = newValue}
+    get {_storage._key ?? MessageClaimKey()}
+    set {_uniqueStorage()._key = newValue}
   }
   /// Returns true if `key` has been explicitly set.
-  package var hasKey: Bool {self._key != nil}
+  package var hasKey: Bool {_storage._key != nil}
   /// Clears the value of `key`. Subsequent reads from it will return its default value.
-  package mutating func clearKey() {self._key = nil}
+  package mutating func clearKey() {_uniqueStorage()._key = nil}
 
-  package var address: String = String()
+  package var address: String {
+    get {_storage._address}
+    set {_uniqueStorage()._address = newValue}
+  }
 
-  package var grantedAtIndex: UInt64 = 0
+  package var grantedAtIndex: UInt64 {
+    get {_storage._grantedAtIndex}
+    set {_uniqueStorage()._grantedAtIndex = newValue}
+  }
 
-  package var grantedAtSeconds: UInt64 = 0
+  package var grantedAtSeconds: UInt64 {
+    get {_storage._grantedAtSeconds}
+    set {_uniqueStorage()._grantedAtSeconds = newValue}
+  }
 
   /// Absent once the claim is confirmed.
   package var expiresAtSeconds: UInt64 {
-    get {_expiresAtSeconds ?? 0}
-    set {_expiresAtSeconds = newValue}
+    get {_storage._expiresAtSeconds ?? 0}
+    set {_uniqueStorage()._expiresAtSeconds = newValue}
   }
   /// Returns true if `expiresAtSeconds` has been explicitly set.
-  package var hasExpiresAtSeconds: Bool {self._expiresAtSeconds != nil}
+  package var hasExpiresAtSeconds: Bool {_storage._expiresAtSeconds != nil}
   /// Clears the value of `expiresAtSeconds`. Subsequent reads from it will return its default value.
-  package mutating func clearExpiresAtSeconds() {self._expiresAtSeconds = nil}
+  package mutating func clearExpiresAtSeconds() {_uniqueStorage()._expiresAtSeconds = nil}
 
   /// As in ClaimAddress.
-  package var offer: Bool = false
+  package var offer: Bool {
+    get {_storage._offer}
+    set {_uniqueStorage()._offer = newValue}
+  }
 
-  package var followsGuest: Bool = false
+  package var followsGuest: Bool {
+    get {_storage._followsGuest}
+    set {_uniqueStorage()._followsGuest = newValue}
+  }
 
   package var guest: MessageClaimedGuest {
-    get {_guest ?? MessageClaimedGuest()}
-    set {_guest = newValue}
+    get {_storage._guest ?? MessageClaimedGuest()}
+    set {_uniqueStorage()._guest = newValue}
   }
   /// Returns true if `guest` has been explicitly set.
-  package var hasGuest: Bool {self._guest != nil}
+  package var hasGuest: Bool {_storage._guest != nil}
   /// Clears the value of `guest`. Subsequent reads from it will return its default value.
-  package mutating func clearGuest() {self._guest = nil}
+  package mutating func clearGuest() {_uniqueStorage()._guest = nil}
 
   package var maker: String {
-    get {_maker ?? String()}
-    set {_maker = newValue}
+    get {_storage._maker ?? String()}
+    set {_uniqueStorage()._maker = newValue}
   }
   /// Returns true if `maker` has been explicitly set.
-  package var hasMaker: Bool {self._maker != nil}
+  package var hasMaker: Bool {_storage._maker != nil}
   /// Clears the value of `maker`. Subsequent reads from it will return its default value.
-  package mutating func clearMaker() {self._maker = nil}
+  package mutating func clearMaker() {_uniqueStorage()._maker = nil}
 
   /// It has ended, and its holder has given it up.
-  package var released: Bool = false
+  package var released: Bool {
+    get {_storage._released}
+    set {_uniqueStorage()._released = newValue}
+  }
+
+  /// Where a guest may be named like the key.
+  package var site: String {
+    get {_storage._site}
+    set {_uniqueStorage()._site = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _pool: MessageAddressPool? = nil
-  fileprivate var _key: MessageClaimKey? = nil
-  fileprivate var _expiresAtSeconds: UInt64? = nil
-  fileprivate var _guest: MessageClaimedGuest? = nil
-  fileprivate var _maker: String? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 /// The outcome of one command.
@@ -4547,6 +4646,9 @@ package nonisolated struct MessageOutcome: Sendable {
       }
       set {value = .inUseByVmid(newValue)}
     }
+
+    /// The site of `in_use_by_vmid`.
+    package var site: String = String()
 
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -5101,6 +5203,10 @@ package nonisolated struct MessageGuestKey: Sendable {
 
   package var incarnation: String = String()
 
+  /// The name of its site. Here and in every other `site`: empty while pipam has only one. From
+  /// level 9 on.
+  package var site: String = String()
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -5146,6 +5252,12 @@ package nonisolated struct MessageHost: Sendable {
 
   /// NS records leave it out.
   package var isNoNameServer: Bool = false
+
+  /// Only snapshots need the rest: a report is about the site of its proposer.
+  package var site: String = String()
+
+  /// A host or guest of another site had its name first.
+  package var isNamesake: Bool = false
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -6795,6 +6907,14 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     set {record = .backupPart(newValue)}
   }
 
+  package var site: MessageSite {
+    get {
+      if case .site(let v)? = record {return v}
+      return MessageSite()
+    }
+    set {record = .site(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Record: Equatable, Sendable {
@@ -6847,6 +6967,7 @@ package nonisolated struct MessageSnapshotRecord: Sendable {
     case revision(MessageRevision)
     /// The parts of a backup that is being restored, in order.
     case backupPart(MessageBackupPart)
+    case site(MessageSite)
 
   }
 
@@ -7226,6 +7347,12 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
     set {_uniqueStorage()._adoptionIndex = newValue}
   }
 
+  /// The site whose members vote. `sdn` and `sdn_networks` are its own.
+  package var homeSite: String {
+    get {_storage._homeSite}
+    set {_uniqueStorage()._homeSite = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -7368,6 +7495,12 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
   package var cededLabels: [String] {
     get {_storage._cededLabels}
     set {_uniqueStorage()._cededLabels = newValue}
+  }
+
+  /// The names that it leaves to other sites, sorted. From level 9 on.
+  package var yieldedNames: [String] {
+    get {_storage._yieldedNames}
+    set {_uniqueStorage()._yieldedNames = newValue}
   }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -8000,7 +8133,7 @@ nonisolated extension MessageNodeKey: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{1}edit\0\u{4}\u{f}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0\u{2}\u{14}keyed\0\u{4}t\u{2}report_resolver\0\u{4}H\u{3}settle_transfers\0\u{2}d\u{1}adopt\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{1}edit\0\u{4}\u{f}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0\u{2}\u{14}keyed\0\u{4}t\u{2}report_resolver\0\u{4}H\u{3}settle_transfers\0\u{2}d\u{1}adopt\0\u{4}\u{a}add_site\0")
 
   fileprivate class _StorageClass {
     var _timeSeconds: UInt64 = 0
@@ -8708,6 +8841,19 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
             _storage._body = .adopt(v)
           }
         }()
+        case 910: try {
+          var v: MessageAddSite?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .addSite(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .addSite(v)
+          }
+        }()
         default: break
         }
       }
@@ -8943,6 +9089,10 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
         guard case .adopt(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 900)
       }()
+      case .addSite?: try {
+        guard case .addSite(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 910)
+      }()
       default: break
       }
     }
@@ -8970,7 +9120,7 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".HostLinks"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}links\0\u{3}has_pending_changes\0\u{1}routers\0\u{1}prefixes\0\u{1}hearing\0\u{3}further_addresses\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}links\0\u{3}has_pending_changes\0\u{1}routers\0\u{1}prefixes\0\u{1}hearing\0\u{3}further_addresses\0\u{2}}\u{d}site\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -8985,6 +9135,7 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 5: try { try decoder.decodeRepeatedMessageField(value: &self.prefixes) }()
       case 6: try { try decoder.decodeSingularUInt32Field(value: &self.hearing) }()
       case 7: try { try decoder.decodeRepeatedStringField(value: &self.furtherAddresses) }()
+      case 900: try { try decoder.decodeSingularStringField(value: &self.site) }()
       default: break
       }
     }
@@ -9012,6 +9163,9 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
     if !self.furtherAddresses.isEmpty {
       try visitor.visitRepeatedStringField(value: self.furtherAddresses, fieldNumber: 7)
     }
+    if !self.site.isEmpty {
+      try visitor.visitSingularStringField(value: self.site, fieldNumber: 900)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -9023,6 +9177,7 @@ nonisolated extension MessageHostLinks: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.prefixes != rhs.prefixes {return false}
     if lhs.hearing != rhs.hearing {return false}
     if lhs.furtherAddresses != rhs.furtherAddresses {return false}
+    if lhs.site != rhs.site {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -9409,7 +9564,7 @@ nonisolated extension MessageDevice.Conflict: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageDevice.Port: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageDevice.protoMessageName + ".Port"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vmid\0\u{1}interface\0\u{1}vlan\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vmid\0\u{1}interface\0\u{1}vlan\0\u{2}A\u{e}site\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -9420,6 +9575,7 @@ nonisolated extension MessageDevice.Port: SwiftProtobuf.Message, SwiftProtobuf._
       case 1: try { try decoder.decodeSingularUInt32Field(value: &self.vmid) }()
       case 2: try { try decoder.decodeSingularStringField(value: &self.interface) }()
       case 3: try { try decoder.decodeSingularUInt32Field(value: &self.vlan) }()
+      case 900: try { try decoder.decodeSingularStringField(value: &self.site) }()
       default: break
       }
     }
@@ -9435,6 +9591,9 @@ nonisolated extension MessageDevice.Port: SwiftProtobuf.Message, SwiftProtobuf._
     if self.vlan != 0 {
       try visitor.visitSingularUInt32Field(value: self.vlan, fieldNumber: 3)
     }
+    if !self.site.isEmpty {
+      try visitor.visitSingularStringField(value: self.site, fieldNumber: 900)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -9442,6 +9601,7 @@ nonisolated extension MessageDevice.Port: SwiftProtobuf.Message, SwiftProtobuf._
     if lhs.vmid != rhs.vmid {return false}
     if lhs.interface != rhs.interface {return false}
     if lhs.vlan != rhs.vlan {return false}
+    if lhs.site != rhs.site {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -10372,7 +10532,7 @@ nonisolated extension MessageWatchedResolver: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageOrphanedAliases: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".OrphanedAliases"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vmid\0\u{1}names\0\u{1}aliases\0\u{3}gone_at_seconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vmid\0\u{1}names\0\u{1}aliases\0\u{3}gone_at_seconds\0\u{2}@\u{e}site\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -10384,6 +10544,7 @@ nonisolated extension MessageOrphanedAliases: SwiftProtobuf.Message, SwiftProtob
       case 2: try { try decoder.decodeRepeatedStringField(value: &self.names) }()
       case 3: try { try decoder.decodeRepeatedStringField(value: &self.aliases) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.goneAtSeconds) }()
+      case 900: try { try decoder.decodeSingularStringField(value: &self.site) }()
       default: break
       }
     }
@@ -10402,6 +10563,9 @@ nonisolated extension MessageOrphanedAliases: SwiftProtobuf.Message, SwiftProtob
     if self.goneAtSeconds != 0 {
       try visitor.visitSingularUInt64Field(value: self.goneAtSeconds, fieldNumber: 4)
     }
+    if !self.site.isEmpty {
+      try visitor.visitSingularStringField(value: self.site, fieldNumber: 900)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -10410,6 +10574,7 @@ nonisolated extension MessageOrphanedAliases: SwiftProtobuf.Message, SwiftProtob
     if lhs.names != rhs.names {return false}
     if lhs.aliases != rhs.aliases {return false}
     if lhs.goneAtSeconds != rhs.goneAtSeconds {return false}
+    if lhs.site != rhs.site {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -14132,7 +14297,7 @@ nonisolated extension MessageReportMember: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension MessageJoinRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".JoinRequest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}name\0\u{1}addresses\0\u{3}is_witness\0\u{1}version\0\u{1}level\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}name\0\u{1}addresses\0\u{3}is_witness\0\u{1}version\0\u{1}level\0\u{2}~\u{d}site\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -14146,6 +14311,7 @@ nonisolated extension MessageJoinRequest: SwiftProtobuf.Message, SwiftProtobuf._
       case 4: try { try decoder.decodeSingularBoolField(value: &self.isWitness) }()
       case 5: try { try decoder.decodeSingularStringField(value: &self.version) }()
       case 6: try { try decoder.decodeSingularUInt32Field(value: &self.level) }()
+      case 900: try { try decoder.decodeSingularStringField(value: &self.site) }()
       default: break
       }
     }
@@ -14174,6 +14340,9 @@ nonisolated extension MessageJoinRequest: SwiftProtobuf.Message, SwiftProtobuf._
     if self.level != 0 {
       try visitor.visitSingularUInt32Field(value: self.level, fieldNumber: 6)
     }
+    if !self.site.isEmpty {
+      try visitor.visitSingularStringField(value: self.site, fieldNumber: 900)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -14184,6 +14353,7 @@ nonisolated extension MessageJoinRequest: SwiftProtobuf.Message, SwiftProtobuf._
     if lhs.isWitness != rhs.isWitness {return false}
     if lhs.version != rhs.version {return false}
     if lhs.level != rhs.level {return false}
+    if lhs.site != rhs.site {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -14219,9 +14389,88 @@ nonisolated extension MessageAllowReplacement: SwiftProtobuf.Message, SwiftProto
   }
 }
 
+nonisolated extension MessageAddSite: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".AddSite"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}site\0\u{1}home\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.site) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.home) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.site.isEmpty {
+      try visitor.visitSingularStringField(value: self.site, fieldNumber: 1)
+    }
+    if !self.home.isEmpty {
+      try visitor.visitSingularStringField(value: self.home, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageAddSite, rhs: MessageAddSite) -> Bool {
+    if lhs.site != rhs.site {return false}
+    if lhs.home != rhs.home {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageSite: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".Site"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}sdn\0\u{3}sdn_networks\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._sdn) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._sdnNetworks) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 1)
+    }
+    try { if let v = self._sdn {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try { if let v = self._sdnNetworks {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageSite, rhs: MessageSite) -> Bool {
+    if lhs.name != rhs.name {return false}
+    if lhs._sdn != rhs._sdn {return false}
+    if lhs._sdnNetworks != rhs._sdnNetworks {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension MessageMember: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Member"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}replica\0\u{1}name\0\u{1}addresses\0\u{3}is_witness\0\u{3}is_voter\0\u{1}version\0\u{1}level\0\u{3}joined_at_seconds\0\u{1}successor\0\u{3}heard_seconds\0\u{3}sealing_key\0\u{3}is_uninstalled\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}node\0\u{1}replica\0\u{1}name\0\u{1}addresses\0\u{3}is_witness\0\u{3}is_voter\0\u{1}version\0\u{1}level\0\u{3}joined_at_seconds\0\u{1}successor\0\u{3}heard_seconds\0\u{3}sealing_key\0\u{3}is_uninstalled\0\u{2}w\u{d}site\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -14242,6 +14491,7 @@ nonisolated extension MessageMember: SwiftProtobuf.Message, SwiftProtobuf._Messa
       case 11: try { try decoder.decodeSingularUInt64Field(value: &self.heardSeconds) }()
       case 12: try { try decoder.decodeSingularBytesField(value: &self.sealingKey) }()
       case 13: try { try decoder.decodeSingularBoolField(value: &self.isUninstalled) }()
+      case 900: try { try decoder.decodeSingularStringField(value: &self.site) }()
       default: break
       }
     }
@@ -14291,6 +14541,9 @@ nonisolated extension MessageMember: SwiftProtobuf.Message, SwiftProtobuf._Messa
     if self.isUninstalled != false {
       try visitor.visitSingularBoolField(value: self.isUninstalled, fieldNumber: 13)
     }
+    if !self.site.isEmpty {
+      try visitor.visitSingularStringField(value: self.site, fieldNumber: 900)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -14308,6 +14561,7 @@ nonisolated extension MessageMember: SwiftProtobuf.Message, SwiftProtobuf._Messa
     if lhs.heardSeconds != rhs.heardSeconds {return false}
     if lhs.sealingKey != rhs.sealingKey {return false}
     if lhs.isUninstalled != rhs.isUninstalled {return false}
+    if lhs.site != rhs.site {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -14597,7 +14851,7 @@ nonisolated extension MessageClaimKey.Owned: SwiftProtobuf.Message, SwiftProtobu
 
 nonisolated extension MessageClaimedGuest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ClaimedGuest"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vmid\0\u{1}name\0\u{3}matched_vmid\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vmid\0\u{1}name\0\u{3}matched_vmid\0\u{2}A\u{e}site\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -14608,6 +14862,7 @@ nonisolated extension MessageClaimedGuest: SwiftProtobuf.Message, SwiftProtobuf.
       case 1: try { try decoder.decodeSingularUInt32Field(value: &self._vmid) }()
       case 2: try { try decoder.decodeSingularStringField(value: &self._name) }()
       case 3: try { try decoder.decodeSingularUInt32Field(value: &self._matchedVmid) }()
+      case 900: try { try decoder.decodeSingularStringField(value: &self.site) }()
       default: break
       }
     }
@@ -14627,6 +14882,9 @@ nonisolated extension MessageClaimedGuest: SwiftProtobuf.Message, SwiftProtobuf.
     try { if let v = self._matchedVmid {
       try visitor.visitSingularUInt32Field(value: v, fieldNumber: 3)
     } }()
+    if !self.site.isEmpty {
+      try visitor.visitSingularStringField(value: self.site, fieldNumber: 900)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -14634,6 +14892,7 @@ nonisolated extension MessageClaimedGuest: SwiftProtobuf.Message, SwiftProtobuf.
     if lhs._vmid != rhs._vmid {return false}
     if lhs._name != rhs._name {return false}
     if lhs._matchedVmid != rhs._matchedVmid {return false}
+    if lhs.site != rhs.site {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -14641,7 +14900,7 @@ nonisolated extension MessageClaimedGuest: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ClaimAddress"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}range\0\u{1}excluded\0\u{3}only_held\0\u{1}sequential\0\u{1}random\0\u{3}interface_identifier\0\u{1}exactly\0\u{1}outside\0\u{3}life_seconds\0\u{3}follows_guest\0\u{1}guest\0\u{3}takes_over\0\u{1}maker\0\u{3}is_partial\0\u{2}Q\u{5}offer\0\u{2}c\u{8}chosen\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}range\0\u{1}excluded\0\u{3}only_held\0\u{1}sequential\0\u{1}random\0\u{3}interface_identifier\0\u{1}exactly\0\u{1}outside\0\u{3}life_seconds\0\u{3}follows_guest\0\u{1}guest\0\u{3}takes_over\0\u{1}maker\0\u{3}is_partial\0\u{2}Q\u{5}offer\0\u{2}c\u{8}chosen\0\u{2}\u{a}site\0")
 
   fileprivate class _StorageClass {
     var _pool: MessageAddressPool? = nil
@@ -14657,6 +14916,7 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
     var _maker: String? = nil
     var _isPartial: Bool = false
     var _chosen: MessageChosenAddresses? = nil
+    var _site: String = String()
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -14680,6 +14940,7 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
       _maker = source._maker
       _isPartial = source._isPartial
       _chosen = source._chosen
+      _site = source._site
     }
   }
 
@@ -14783,6 +15044,7 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
         case 16: try { try decoder.decodeSingularBoolField(value: &_storage._isPartial) }()
         case 353: try { try decoder.decodeSingularBoolField(value: &_storage._offer) }()
         case 900: try { try decoder.decodeSingularMessageField(value: &_storage._chosen) }()
+        case 910: try { try decoder.decodeSingularStringField(value: &_storage._site) }()
         default: break
         }
       }
@@ -14858,6 +15120,9 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
       try { if let v = _storage._chosen {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 900)
       } }()
+      if !_storage._site.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._site, fieldNumber: 910)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -14880,6 +15145,7 @@ nonisolated extension MessageClaimAddress: SwiftProtobuf.Message, SwiftProtobuf.
         if _storage._maker != rhs_storage._maker {return false}
         if _storage._isPartial != rhs_storage._isPartial {return false}
         if _storage._chosen != rhs_storage._chosen {return false}
+        if _storage._site != rhs_storage._site {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -15096,83 +15362,146 @@ nonisolated extension MessageClaimAction.Action: SwiftProtobuf._ProtoNameProvidi
 
 nonisolated extension MessageClaim: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Claim"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}address\0\u{3}granted_at_index\0\u{3}granted_at_seconds\0\u{3}expires_at_seconds\0\u{3}follows_guest\0\u{1}guest\0\u{1}maker\0\u{1}released\0\u{2}X\u{5}offer\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}pool\0\u{1}key\0\u{1}address\0\u{3}granted_at_index\0\u{3}granted_at_seconds\0\u{3}expires_at_seconds\0\u{3}follows_guest\0\u{1}guest\0\u{1}maker\0\u{1}released\0\u{2}X\u{5}offer\0\u{2}b\u{8}site\0")
+
+  fileprivate class _StorageClass {
+    var _pool: MessageAddressPool? = nil
+    var _key: MessageClaimKey? = nil
+    var _address: String = String()
+    var _grantedAtIndex: UInt64 = 0
+    var _grantedAtSeconds: UInt64 = 0
+    var _expiresAtSeconds: UInt64? = nil
+    var _offer: Bool = false
+    var _followsGuest: Bool = false
+    var _guest: MessageClaimedGuest? = nil
+    var _maker: String? = nil
+    var _released: Bool = false
+    var _site: String = String()
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _pool = source._pool
+      _key = source._key
+      _address = source._address
+      _grantedAtIndex = source._grantedAtIndex
+      _grantedAtSeconds = source._grantedAtSeconds
+      _expiresAtSeconds = source._expiresAtSeconds
+      _offer = source._offer
+      _followsGuest = source._followsGuest
+      _guest = source._guest
+      _maker = source._maker
+      _released = source._released
+      _site = source._site
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularMessageField(value: &self._pool) }()
-      case 2: try { try decoder.decodeSingularMessageField(value: &self._key) }()
-      case 3: try { try decoder.decodeSingularStringField(value: &self.address) }()
-      case 4: try { try decoder.decodeSingularUInt64Field(value: &self.grantedAtIndex) }()
-      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.grantedAtSeconds) }()
-      case 6: try { try decoder.decodeSingularUInt64Field(value: &self._expiresAtSeconds) }()
-      case 7: try { try decoder.decodeSingularBoolField(value: &self.followsGuest) }()
-      case 8: try { try decoder.decodeSingularMessageField(value: &self._guest) }()
-      case 9: try { try decoder.decodeSingularStringField(value: &self._maker) }()
-      case 10: try { try decoder.decodeSingularBoolField(value: &self.released) }()
-      case 354: try { try decoder.decodeSingularBoolField(value: &self.offer) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularMessageField(value: &_storage._pool) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._key) }()
+        case 3: try { try decoder.decodeSingularStringField(value: &_storage._address) }()
+        case 4: try { try decoder.decodeSingularUInt64Field(value: &_storage._grantedAtIndex) }()
+        case 5: try { try decoder.decodeSingularUInt64Field(value: &_storage._grantedAtSeconds) }()
+        case 6: try { try decoder.decodeSingularUInt64Field(value: &_storage._expiresAtSeconds) }()
+        case 7: try { try decoder.decodeSingularBoolField(value: &_storage._followsGuest) }()
+        case 8: try { try decoder.decodeSingularMessageField(value: &_storage._guest) }()
+        case 9: try { try decoder.decodeSingularStringField(value: &_storage._maker) }()
+        case 10: try { try decoder.decodeSingularBoolField(value: &_storage._released) }()
+        case 354: try { try decoder.decodeSingularBoolField(value: &_storage._offer) }()
+        case 900: try { try decoder.decodeSingularStringField(value: &_storage._site) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    // The use of inline closures is to circumvent an issue where the compiler
-    // allocates stack space for every if/case branch local when no optimizations
-    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
-    // https://github.com/apple/swift-protobuf/issues/1182
-    try { if let v = self._pool {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
-    } }()
-    try { if let v = self._key {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
-    } }()
-    if !self.address.isEmpty {
-      try visitor.visitSingularStringField(value: self.address, fieldNumber: 3)
-    }
-    if self.grantedAtIndex != 0 {
-      try visitor.visitSingularUInt64Field(value: self.grantedAtIndex, fieldNumber: 4)
-    }
-    if self.grantedAtSeconds != 0 {
-      try visitor.visitSingularUInt64Field(value: self.grantedAtSeconds, fieldNumber: 5)
-    }
-    try { if let v = self._expiresAtSeconds {
-      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 6)
-    } }()
-    if self.followsGuest != false {
-      try visitor.visitSingularBoolField(value: self.followsGuest, fieldNumber: 7)
-    }
-    try { if let v = self._guest {
-      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
-    } }()
-    try { if let v = self._maker {
-      try visitor.visitSingularStringField(value: v, fieldNumber: 9)
-    } }()
-    if self.released != false {
-      try visitor.visitSingularBoolField(value: self.released, fieldNumber: 10)
-    }
-    if self.offer != false {
-      try visitor.visitSingularBoolField(value: self.offer, fieldNumber: 354)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      try { if let v = _storage._pool {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+      } }()
+      try { if let v = _storage._key {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+      if !_storage._address.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._address, fieldNumber: 3)
+      }
+      if _storage._grantedAtIndex != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._grantedAtIndex, fieldNumber: 4)
+      }
+      if _storage._grantedAtSeconds != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._grantedAtSeconds, fieldNumber: 5)
+      }
+      try { if let v = _storage._expiresAtSeconds {
+        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 6)
+      } }()
+      if _storage._followsGuest != false {
+        try visitor.visitSingularBoolField(value: _storage._followsGuest, fieldNumber: 7)
+      }
+      try { if let v = _storage._guest {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+      } }()
+      try { if let v = _storage._maker {
+        try visitor.visitSingularStringField(value: v, fieldNumber: 9)
+      } }()
+      if _storage._released != false {
+        try visitor.visitSingularBoolField(value: _storage._released, fieldNumber: 10)
+      }
+      if _storage._offer != false {
+        try visitor.visitSingularBoolField(value: _storage._offer, fieldNumber: 354)
+      }
+      if !_storage._site.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._site, fieldNumber: 900)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageClaim, rhs: MessageClaim) -> Bool {
-    if lhs._pool != rhs._pool {return false}
-    if lhs._key != rhs._key {return false}
-    if lhs.address != rhs.address {return false}
-    if lhs.grantedAtIndex != rhs.grantedAtIndex {return false}
-    if lhs.grantedAtSeconds != rhs.grantedAtSeconds {return false}
-    if lhs._expiresAtSeconds != rhs._expiresAtSeconds {return false}
-    if lhs.offer != rhs.offer {return false}
-    if lhs.followsGuest != rhs.followsGuest {return false}
-    if lhs._guest != rhs._guest {return false}
-    if lhs._maker != rhs._maker {return false}
-    if lhs.released != rhs.released {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._pool != rhs_storage._pool {return false}
+        if _storage._key != rhs_storage._key {return false}
+        if _storage._address != rhs_storage._address {return false}
+        if _storage._grantedAtIndex != rhs_storage._grantedAtIndex {return false}
+        if _storage._grantedAtSeconds != rhs_storage._grantedAtSeconds {return false}
+        if _storage._expiresAtSeconds != rhs_storage._expiresAtSeconds {return false}
+        if _storage._offer != rhs_storage._offer {return false}
+        if _storage._followsGuest != rhs_storage._followsGuest {return false}
+        if _storage._guest != rhs_storage._guest {return false}
+        if _storage._maker != rhs_storage._maker {return false}
+        if _storage._released != rhs_storage._released {return false}
+        if _storage._site != rhs_storage._site {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -15315,7 +15644,7 @@ nonisolated extension MessageOutcome: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageOutcome.Refusal: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageOutcome.protoMessageName + ".Refusal"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}reason\0\u{1}detail\0\u{3}excluded_address\0\u{3}in_use_by_vmid\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}reason\0\u{1}detail\0\u{3}excluded_address\0\u{3}in_use_by_vmid\0\u{2}@\u{e}site\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -15341,6 +15670,7 @@ nonisolated extension MessageOutcome.Refusal: SwiftProtobuf.Message, SwiftProtob
           self.value = .inUseByVmid(v)
         }
       }()
+      case 900: try { try decoder.decodeSingularStringField(value: &self.site) }()
       default: break
       }
     }
@@ -15368,6 +15698,9 @@ nonisolated extension MessageOutcome.Refusal: SwiftProtobuf.Message, SwiftProtob
     }()
     case nil: break
     }
+    if !self.site.isEmpty {
+      try visitor.visitSingularStringField(value: self.site, fieldNumber: 900)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -15375,6 +15708,7 @@ nonisolated extension MessageOutcome.Refusal: SwiftProtobuf.Message, SwiftProtob
     if lhs.reason != rhs.reason {return false}
     if lhs.detail != rhs.detail {return false}
     if lhs.value != rhs.value {return false}
+    if lhs.site != rhs.site {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -16520,7 +16854,7 @@ nonisolated extension MessageRecordSetKey: SwiftProtobuf.Message, SwiftProtobuf.
 
 nonisolated extension MessageGuestKey: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".GuestKey"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vmid\0\u{1}incarnation\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vmid\0\u{1}incarnation\0\u{2}B\u{e}site\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -16530,6 +16864,7 @@ nonisolated extension MessageGuestKey: SwiftProtobuf.Message, SwiftProtobuf._Mes
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularUInt32Field(value: &self.vmid) }()
       case 2: try { try decoder.decodeSingularStringField(value: &self.incarnation) }()
+      case 900: try { try decoder.decodeSingularStringField(value: &self.site) }()
       default: break
       }
     }
@@ -16542,12 +16877,16 @@ nonisolated extension MessageGuestKey: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if !self.incarnation.isEmpty {
       try visitor.visitSingularStringField(value: self.incarnation, fieldNumber: 2)
     }
+    if !self.site.isEmpty {
+      try visitor.visitSingularStringField(value: self.site, fieldNumber: 900)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageGuestKey, rhs: MessageGuestKey) -> Bool {
     if lhs.vmid != rhs.vmid {return false}
     if lhs.incarnation != rhs.incarnation {return false}
+    if lhs.site != rhs.site {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -16604,7 +16943,7 @@ nonisolated extension MessageGuestReport: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageHost: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Host"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}addresses\0\u{3}is_no_name_server\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}addresses\0\u{3}is_no_name_server\0\u{2}A\u{e}site\0\u{3}is_namesake\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -16615,6 +16954,8 @@ nonisolated extension MessageHost: SwiftProtobuf.Message, SwiftProtobuf._Message
       case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
       case 2: try { try decoder.decodeRepeatedStringField(value: &self.addresses) }()
       case 3: try { try decoder.decodeSingularBoolField(value: &self.isNoNameServer) }()
+      case 900: try { try decoder.decodeSingularStringField(value: &self.site) }()
+      case 901: try { try decoder.decodeSingularBoolField(value: &self.isNamesake) }()
       default: break
       }
     }
@@ -16630,6 +16971,12 @@ nonisolated extension MessageHost: SwiftProtobuf.Message, SwiftProtobuf._Message
     if self.isNoNameServer != false {
       try visitor.visitSingularBoolField(value: self.isNoNameServer, fieldNumber: 3)
     }
+    if !self.site.isEmpty {
+      try visitor.visitSingularStringField(value: self.site, fieldNumber: 900)
+    }
+    if self.isNamesake != false {
+      try visitor.visitSingularBoolField(value: self.isNamesake, fieldNumber: 901)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -16637,6 +16984,8 @@ nonisolated extension MessageHost: SwiftProtobuf.Message, SwiftProtobuf._Message
     if lhs.name != rhs.name {return false}
     if lhs.addresses != rhs.addresses {return false}
     if lhs.isNoNameServer != rhs.isNoNameServer {return false}
+    if lhs.site != rhs.site {return false}
+    if lhs.isNamesake != rhs.isNamesake {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -18554,7 +18903,7 @@ nonisolated extension MessageGuestFilter: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotRecord"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{3}ended_claim\0\u{3}own_entries\0\u{1}revision\0\u{4}\u{4}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{3}ended_reservation\0\u{4}\u{15}backup_part\0\u{4}\u{11}provider_marks\0\u{4}\u{14}host_links\0\u{3}network_devices\0\u{2};allocation\0\u{4}P\u{1}update_key\0\u{3}keyed_set\0\u{3}recent_update\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}header\0\u{1}member\0\u{3}pending_join\0\u{1}proposals\0\u{1}serial\0\u{1}guest\0\u{1}claim\0\u{1}brake\0\u{1}provider\0\u{1}owed\0\u{3}former_provider\0\u{1}end\0\u{1}journal\0\u{3}ended_claim\0\u{3}own_entries\0\u{1}revision\0\u{4}\u{4}static_zone\0\u{1}statics\0\u{1}stage\0\u{4}\u{8}signed_zone\0\u{3}signed_sets\0\u{2}\u{9}secret\0\u{4}<zone_change\0\u{4}d\u{1}guest_ledger\0\u{4}\u{14}provisioned_records\0\u{1}reservation\0\u{3}ended_reservation\0\u{4}\u{15}backup_part\0\u{4}\u{11}provider_marks\0\u{4}\u{14}host_links\0\u{3}network_devices\0\u{2};allocation\0\u{4}P\u{1}update_key\0\u{3}keyed_set\0\u{3}recent_update\0\u{2}^\u{7}site\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -19017,6 +19366,19 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
           self.record = .recentUpdate(v)
         }
       }()
+      case 900: try {
+        var v: MessageSite?
+        var hadOneofValue = false
+        if let current = self.record {
+          hadOneofValue = true
+          if case .site(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.record = .site(v)
+        }
+      }()
       default: break
       }
     }
@@ -19167,6 +19529,10 @@ nonisolated extension MessageSnapshotRecord: SwiftProtobuf.Message, SwiftProtobu
     case .recentUpdate?: try {
       guard case .recentUpdate(let v)? = self.record else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 422)
+    }()
+    case .site?: try {
+      guard case .site(let v)? = self.record else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 900)
     }()
     case nil: break
     }
@@ -19503,7 +19869,7 @@ nonisolated extension MessageRecordStage: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0\u{4}F\u{3}transfer_verdicts\0\u{4}d\u{1}removed_keys\0\u{3}awaited_providers\0\u{3}adoption_index\0\u{4}:zone_lineages\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0\u{4}F\u{3}transfer_verdicts\0\u{4}d\u{1}removed_keys\0\u{3}awaited_providers\0\u{3}adoption_index\0\u{4}\u{8}home_site\0\u{4}2zone_lineages\0")
 
   fileprivate class _StorageClass {
     var _index: UInt64 = 0
@@ -19538,6 +19904,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
     var _removedKeys: [MessageRemovedKey] = []
     var _awaitedProviders: [String] = []
     var _adoptionIndex: UInt64 = 0
+    var _homeSite: String = String()
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -19580,6 +19947,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       _removedKeys = source._removedKeys
       _awaitedProviders = source._awaitedProviders
       _adoptionIndex = source._adoptionIndex
+      _homeSite = source._homeSite
     }
   }
 
@@ -19629,6 +19997,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         case 900: try { try decoder.decodeRepeatedMessageField(value: &_storage._removedKeys) }()
         case 901: try { try decoder.decodeRepeatedStringField(value: &_storage._awaitedProviders) }()
         case 902: try { try decoder.decodeSingularUInt64Field(value: &_storage._adoptionIndex) }()
+        case 910: try { try decoder.decodeSingularStringField(value: &_storage._homeSite) }()
         case 960: try { try decoder.decodeRepeatedMessageField(value: &_storage._zoneLineages) }()
         default: break
         }
@@ -19735,6 +20104,9 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       if _storage._adoptionIndex != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._adoptionIndex, fieldNumber: 902)
       }
+      if !_storage._homeSite.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._homeSite, fieldNumber: 910)
+      }
       if !_storage._zoneLineages.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._zoneLineages, fieldNumber: 960)
       }
@@ -19779,6 +20151,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         if _storage._removedKeys != rhs_storage._removedKeys {return false}
         if _storage._awaitedProviders != rhs_storage._awaitedProviders {return false}
         if _storage._adoptionIndex != rhs_storage._adoptionIndex {return false}
+        if _storage._homeSite != rhs_storage._homeSite {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -19885,7 +20258,7 @@ nonisolated extension MessageOwedSets: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".GuestEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}names\0\u{1}addresses\0\u{3}gone_at_seconds\0\u{3}derived_at_seconds\0\u{3}is_host_name_taken\0\u{3}is_named_by_upgrade\0\u{3}awaited_until_seconds\0\u{1}overrides\0\u{3}ceded_labels\0\u{2}(past\0\u{2}~\u{2}hiding\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}names\0\u{1}addresses\0\u{3}gone_at_seconds\0\u{3}derived_at_seconds\0\u{3}is_host_name_taken\0\u{3}is_named_by_upgrade\0\u{3}awaited_until_seconds\0\u{1}overrides\0\u{3}ceded_labels\0\u{2}(past\0\u{2}~\u{2}hiding\0\u{4}T\u{a}yielded_names\0")
 
   fileprivate class _StorageClass {
     var _guest: MessageGuest? = nil
@@ -19900,6 +20273,7 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
     var _awaitedUntilSeconds: UInt64? = nil
     var _overrides: MessageGuestOverrides? = nil
     var _cededLabels: [String] = []
+    var _yieldedNames: [String] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -19922,6 +20296,7 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
       _awaitedUntilSeconds = source._awaitedUntilSeconds
       _overrides = source._overrides
       _cededLabels = source._cededLabels
+      _yieldedNames = source._yieldedNames
     }
   }
 
@@ -19952,6 +20327,7 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
         case 10: try { try decoder.decodeRepeatedStringField(value: &_storage._cededLabels) }()
         case 50: try { try decoder.decodeSingularMessageField(value: &_storage._past) }()
         case 240: try { try decoder.decodeSingularMessageField(value: &_storage._hiding) }()
+        case 900: try { try decoder.decodeRepeatedStringField(value: &_storage._yieldedNames) }()
         default: break
         }
       }
@@ -20000,6 +20376,9 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
       try { if let v = _storage._hiding {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 240)
       } }()
+      if !_storage._yieldedNames.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._yieldedNames, fieldNumber: 900)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -20021,6 +20400,7 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
         if _storage._awaitedUntilSeconds != rhs_storage._awaitedUntilSeconds {return false}
         if _storage._overrides != rhs_storage._overrides {return false}
         if _storage._cededLabels != rhs_storage._cededLabels {return false}
+        if _storage._yieldedNames != rhs_storage._yieldedNames {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -17,7 +17,7 @@ package struct Command: Hashable, Sendable {
         case settleSettings(version: UInt64, isApproved: Bool)
         /// Store reports about guests.
         case reportGuests([GuestReport])
-        /// Replace the list of hosts.
+        /// Replace the list of hosts of the proposer's site.
         case reportHosts([Host])
         /// Record that these guests were proven to be destroyed. They are removed after the grace
         /// time.
@@ -31,9 +31,9 @@ package struct Command: Hashable, Sendable {
         case recordWrites(WriteReport)
         /// These record sets were found missing or different at the provider.
         case markPending(provider: String, keys: [RecordSetKey])
-        /// Record what Proxmox's own networking publishes.
+        /// Record what Proxmox's own networking publishes at the proposer's site.
         case reportSDN(SDNPublishing)
-        /// Record what has changed in the subnets and the IPAM of Proxmox's SDN.
+        /// Record what has changed in the subnets and the IPAM of the SDN at the proposer's site.
         case changeSDN(SDNChange)
         /// Let a zone of a provider be written to, since a person has seen and approved the first
         /// plan.
@@ -118,6 +118,8 @@ package struct Command: Hashable, Sendable {
         case edit(Edit)
         /// Change a key for dynamic updates, or carry out such an update.
         case keyed(UpdateKeyChange)
+        /// Let the hosts of another Proxmox installation become members.
+        case addSite(SiteAddition)
     }
 
     /// When it was proposed, in seconds since 1970.
@@ -127,8 +129,8 @@ package struct Command: Hashable, Sendable {
     /// an earlier term than the last one is refused: its proposer was replaced as leader and did
     /// not know it.
     package let term: UInt64?
-    /// Names of further hosts whose guests the proposer may report, because their own agents
-    /// cannot: they are missing or down.
+    /// Names of further hosts at its site whose guests the proposer may report, because their own
+    /// agents cannot: they are missing or down.
     package let coveredNodes: [String]
     /// Who asked for it; `nil` for what agents do by themselves.
     package let author: CommandAuthor?

@@ -44,7 +44,7 @@ extension ReplicatedState {
             return resolvePendingSettings(version: version, isApproved: isApproved)
         case .changeNetwork(let change): return apply([change])
         case .edit(let edit): return apply(edit, of: command, by: node)
-        case .reportHosts(let reported): return (.done, setHosts(reported))
+        case .reportHosts(let reported): return (.done, setHosts(reported, at: site(of: node)))
         case .advance:
             if node != nil { advanceLeaderClock(to: command.timeSeconds) }
             // The end of a zone gets a command of its own: the brake lets an operator's change
@@ -71,6 +71,7 @@ extension ReplicatedState {
         case .stageBackup(let part): return (stage(part), [])
         case .restoreBackup(let number, let parts): return restoreBackup(number, parts: parts)
         case .adopt(let step): return apply(step)
+        case .addSite(let addition): return (apply(addition), [])
         case .turnClockBack: return (.done, turnClockBack(to: command.timeSeconds))
         default:
             let outcome = performWithoutZoneRebuild(command, by: node)
@@ -94,11 +95,12 @@ extension ReplicatedState {
         case .releaseBrake(.provider(let provider, let zone)):
             resetBrakeWindow(of: zone, at: provider)
         case .pausePublishing(let isPaused): pausePublishing(isPaused)
-        case .reportSDN(let publishing): sdnPublishing = publishing
-        case .changeSDN(let change): apply(change)
+        case .reportSDN(let publishing): sdn.setPublishing(publishing, at: site(of: node))
+        case .changeSDN(let change): apply(change, at: site(of: node))
         case .reportMember(let report): return apply(report, by: node)
         case .requestJoin(let request): return apply(request)
-        case .allowReplacement(let name): return allowReplacement(of: name)
+        case .allowReplacement(let name):
+            return allowReplacement(of: HostID(name, usual: sites.home))
         case .claim(let request): return apply(request)
         case .settleClaim(let action): return claimStore.apply(action, claimContext)
         case .editRecords(let edit): return apply(edit, by: node)
@@ -111,7 +113,7 @@ extension ReplicatedState {
         case .markGuestsPending(let server, let ids): markPending(ids, to: server)
         case .recordGuests(let report): apply(report)
         case .reportLinks(let links): return apply(links, command, by: node)
-        case .reportDevices(let report): record(report)
+        case .reportDevices(let report): record(report, by: node)
         case .reportResolver(let passed): resolvers.record(passed, among: zones)
         case .hideGuest(let hiding): return apply(hiding)
         case .keepMarks(let provider, let marks): storeMarks(marks, for: provider)
@@ -127,7 +129,7 @@ extension ReplicatedState {
         case .configure, .settleSettings, .reportHosts, .advance, .raiseLevel,
             .releaseBrake(.zones), .importZone, .removeZone, .reverseZone, .publishZone,
             .unsignZone, .restoreState, .stageBackup, .restoreBackup, .turnClockBack,
-            .changeNetwork, .edit, .adopt:
+            .changeNetwork, .edit, .adopt, .addSite:
             preconditionFailure("\(command.body) changes the zones' settings")
         }
         return .done
@@ -212,7 +214,7 @@ extension Command.Body {
             .reportDevices, .reportResolver, .settleTransfers,
             .restoreState, .reportLinks, .forgetProvider, .provisionRecord, .reserveAddress,
             .freeAddress, .allocate, .stageBackup, .restoreBackup, .changeNetwork, .edit, .keyed,
-            .adopt(.request):
+            .adopt(.request), .addSite:
             false
         }
     }

@@ -35,6 +35,10 @@ package struct ReplicatedState: Sendable {
     /// `nil` if the marks name this cluster.
     package internal(set) var formerCluster: ClusterID?
 
+    /// The Proxmox installations. The members and guests of each have its name in their ids.
+    package internal(set) var sites = SiteTable() {
+        didSet { deriveSettings() }
+    }
     package internal(set) var members: [NodeID: Member] = [:]
     /// The voters of the Raft configuration.
     package internal(set) var voters: [UInt64] = []
@@ -42,8 +46,8 @@ package struct ReplicatedState: Sendable {
     package internal(set) var learners: [UInt64] = []
     /// Nodes that may not join as long as another member has their name.
     package internal(set) var pendingJoins: [NodeID: PendingJoin] = [:]
-    /// Names of members whose place the next node of that name may take.
-    package internal(set) var replaceable: Set<String> = []
+    /// The hosts of members whose place the next node of that name may take.
+    package internal(set) var replaceable: Set<HostID> = []
     /// Nodes that were members, the last `formerMemberLimit` of them. None may be a member again,
     /// since what it promised as one is forgotten.
     package internal(set) var formerMembers: [NodeID] = []
@@ -54,7 +58,7 @@ package struct ReplicatedState: Sendable {
     package internal(set) var configuredSettings = ClusterSettings() {
         didSet { deriveSettings() }
     }
-    /// The subnets of Proxmox's SDN, and the entries of its IPAM.
+    /// The subnets of each site's SDN, the entries of its IPAM, and what it publishes.
     package internal(set) var sdn = SDNTable() {
         didSet { deriveSettings() }
     }
@@ -68,20 +72,18 @@ package struct ReplicatedState: Sendable {
     /// Settings that wait for a person's approval; `nil` if none do.
     package internal(set) var pendingSettings: PendingSettings?
 
-    /// The hosts, sorted by name.
+    /// The hosts, sorted by site and name.
     package internal(set) var hosts: [Host] = []
     /// The domain of the hosts whose network has none.
     var hostDomain: DomainName?
-    /// The links that hosts reported, by the host's name.
-    package internal(set) var links: [String: HostLinks] = [:]
+    /// The links that hosts reported.
+    package internal(set) var links: [HostID: HostLinks] = [:]
     package var zones: ZoneSet
     package var guests: [GuestID: GuestEntry] = [:]
     /// What is pending for each provider of the settings, by name.
     package var providers: [String: ProviderLedger] = [:]
     /// What is pending for each IPAM server of the settings, by name.
     package internal(set) var ipamLedgers: [String: IPAMLedger] = [:]
-    /// What Proxmox's own networking publishes.
-    package internal(set) var sdnPublishing = SDNPublishing()
     /// Nothing is written to providers and IPAM servers.
     package internal(set) var isPublishingPaused = false
 
@@ -144,10 +146,10 @@ package struct ReplicatedState: Sendable {
     /// The networks of `settings`, indexed by prefix.
     private(set) var configuredNetworks = ConfiguredNetworks()
     var guestAddresses = GuestAddresses()
-    /// The name of the host that has an address.
-    var hostAddresses: [ScopedAddress: String] = [:]
+    /// The host that has an address.
+    var hostAddresses: [ScopedAddress: HostID] = [:]
     /// The same for the hosts' other addresses, which only keep claims away.
-    var otherHostAddresses: [ScopedAddress: String] = [:]
+    var otherHostAddresses: [ScopedAddress: HostID] = [:]
     package internal(set) var guestIndex = GuestIndex()
     /// When a guest has to be checked again though nothing is reported, in seconds since 1970.
     var dueSeconds: [GuestID: UInt64] = [:]
@@ -171,10 +173,13 @@ package struct ReplicatedState: Sendable {
     }
 
     private mutating func deriveSettings() {
-        settings = configuredSettings.withAddedNetworksMerged.withRoutingDomains(from: sdn.layout)
+        settings = configuredSettings.withAddedNetworksMerged.withRoutingDomains(from: sdnLayout)
         settings.naming.buildIndex()
         configuredNetworks = ConfiguredNetworks(settings, given: configuredSettings)
     }
+
+    /// The SDN of home, whose bridges and vnets the settings name.
+    package var sdnLayout: SDNLayout { sdn.layout(at: sites.home) }
 
     /// What the cluster knows of its networks. Do not keep it: it retains a copy of the state.
     package var networks: NetworkResolver { NetworkResolver(self, file: LocalNetworkSettings()) }
@@ -218,31 +223,13 @@ package struct ReplicatedState: Sendable {
     }
 
     /// The guest that has this VMID now, or had it last; `nil` if none is known.
-    package func guest(numbered vmid: UInt32) -> GuestEntry? {
+    package func guest(numbered vmid: VMID) -> GuestEntry? {
         guestIndex.byVMID[vmid].flatMap { guests[$0] }
     }
 
     /// The guests that are due for another check by this time, sorted.
     package func guestsDue(bySeconds seconds: UInt64) -> [GuestID] {
         dueSeconds.filter { $0.value <= seconds }.keys.sorted()
-    }
-
-    /// Whether the list of hosts differs from the one in the state, so that a command is due.
-    package func isChange(_ hosts: [Host]) -> Bool { mergedHosts(hosts) != self.hosts }
-
-    /// The new list of hosts. Hosts that were reported without addresses keep those that were
-    /// known.
-    func mergedHosts(_ reported: [Host]) -> [Host] {
-        let agents = members.values.filter { $0.kind == .full && !$0.isUninstalled }.map(\.name)
-        // A zone needs a name server, even if all agents run outside Proxmox.
-        let allAreNameServers = !reported.contains { agents.contains($0.name) }
-        return reported.map { report in
-            var host = report
-            if host.addresses.isEmpty { host = hosts.first { $0.name == report.name } ?? report }
-            host.isNameServer = allAreNameServers || agents.contains(host.name)
-            return host
-        }
-        .sorted { $0.name < $1.name }
     }
 
     /// Whether the report would change something.

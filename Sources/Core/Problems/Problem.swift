@@ -1,3 +1,5 @@
+package import Inventory
+
 /// Something that is wrong, or that a person should know. Programs go by its code and subject; the
 /// texts are for people alone.
 package struct Problem: Hashable, Sendable {
@@ -9,7 +11,7 @@ package struct Problem: Hashable, Sendable {
         case api
         /// A Proxmox host or a member of the cluster, by name.
         case host(String)
-        case guest(UInt32)
+        case guest(VMID)
         /// Several guests, which the message names.
         case guests
         case zone(String)

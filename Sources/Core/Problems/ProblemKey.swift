@@ -1,3 +1,5 @@
+package import Inventory
+
 /// Identifies a problem by code and subject, regardless of its message. Used for muting, and to
 /// tell whether a problem is new.
 package struct ProblemKey: Codable, Hashable, Comparable, Sendable, CustomStringConvertible {
@@ -24,6 +26,24 @@ package struct ProblemKey: Codable, Hashable, Comparable, Sendable, CustomString
     /// The first word of the subject.
     package var head: String { String(subject.prefix { $0 != "," }) }
 
+    /// The guest that the subject begins with, if it begins with one.
+    package var vmid: VMID? { VMID(head) }
+
+    /// The key of the same problem after a site has got another name.
+    package func renamingSite(_ old: SiteID, to new: SiteID) -> ProblemKey {
+        let rest = subject.dropFirst(head.count)
+        switch ProblemCode(named: code)?.keyHead {
+        case .host, .ownHost:
+            let host = HostID(head, usual: .lone)
+            guard host.site == old, !head.isEmpty else { return self }
+            return ProblemKey(code: code, subject: "\(HostID(host.name, at: new))\(rest)")
+        case .guest, .other:
+            guard let vmid, vmid.site == old else { return self }
+            return ProblemKey(code: code, subject: "\(VMID(vmid.number, at: new))\(rest)")
+        case .cluster, .zone, .provider, .secondary, .key, nil: return self
+        }
+    }
+
     package var description: String { subject.isEmpty ? code : "\(code) \(subject)" }
 
     package static func < (left: Self, right: Self) -> Bool {
@@ -39,15 +59,15 @@ extension Problem {
     package var allItems: [String] { items.isEmpty ? [subject.words] : items }
 
     /// The VMIDs of the guests that the problem is about.
-    package var guests: [UInt32] { guests(in: allItems) }
+    package var guests: [VMID] { guests(in: allItems) }
 
     /// The VMIDs of the guests that some of its items, or subjects of its keys, are about.
-    package func guests(in items: some Sequence<String>) -> [UInt32] {
+    package func guests(in items: some Sequence<String>) -> [VMID] {
         guard code.keyHead == .guest else {
             if case .guest(let vmid) = subject { return [vmid] }
             return []
         }
-        return items.compactMap { UInt32(ProblemKey(code, $0).head) }
+        return items.compactMap { ProblemKey(code, $0).vmid }
     }
 
     /// The key for one affected item, prefixed with the host's name if the problem is per host.

@@ -63,7 +63,7 @@ package struct GuestPlace: Hashable, Sendable {
 
     /// The place that a guest was last reported at.
     package init(_ guest: Guest) {
-        self.init(vmid: guest.id.vmid, kind: guest.kind, node: guest.node)
+        self.init(vmid: guest.id.vmid.number, kind: guest.kind, node: guest.node)
     }
 }
 

@@ -51,15 +51,16 @@ extension Problem {
             absentHosts: hosts)
     }
 
-    static func hostOffline(_ name: String) -> Problem {
+    static func hostOffline(_ host: HostID) -> Problem {
         let state = "offline: its guests' state is unknown"
-        return Problem(.proxmoxHostOffline, .host(name), "host \(name) is \(state)", message: state)
+        return Problem(
+            .proxmoxHostOffline, .host("\(host)"), "host \(host) is \(state)", message: state)
     }
 
     /// The problem for a guest that Proxmox does not list, but that is not proven deleted. `doubt`
     /// says why it may still exist, such as "but its configuration is there".
     static func guestNotListed(
-        _ vmid: UInt32, doubt: String, remedies: [Remedy] = [], absentHosts: [String] = []
+        _ vmid: VMID, doubt: String, remedies: [Remedy] = [], absentHosts: [String] = []
     ) -> Problem {
         Problem(
             .guestNotListed, .guest(vmid),
@@ -70,11 +71,13 @@ extension Problem {
 
     /// The problem for a guest that exceeds the address limit. The message is the same for all
     /// guests, so that `pipamctl status` shows them in one line.
-    static func tooManyAddresses(_ vmid: UInt32) -> Problem {
+    static func tooManyAddresses(_ vmid: VMID) -> Problem {
         let fact = "reports more than \(Bounds.guestAddresses) addresses; only the first are used"
         return Problem(
             .guestTooLarge, .guest(vmid), "\(guest: vmid) \(fact)", message: "it \(fact)",
-            remedies: ["see what its agent reports: `qm agent \(vmid) network-get-interfaces`"])
+            remedies: [
+                "see what its agent reports: `qm agent \(vmid.number) network-get-interfaces`"
+            ])
     }
 }
 

@@ -33,10 +33,10 @@ package actor ProxmoxSource {
 
     /// Creates the API client without making a request. Throws `unusableSettings` if URLs, CA
     /// certificates or fingerprints cannot be read.
-    package init(settings: ProxmoxSettings, cluster: ClusterID) throws(ProxmoxError) {
+    package init(settings: ProxmoxSettings, site: SiteID) throws(ProxmoxError) {
         self.settings = settings
         api = try ProxmoxAPI(settings)
-        collector = Collector(settings: settings, cluster: cluster)
+        collector = Collector(settings: settings, site: site)
     }
 
     deinit {

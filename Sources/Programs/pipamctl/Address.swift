@@ -1,6 +1,7 @@
 import ArgumentParser
 import Control
 import ControlText
+import Inventory
 import TerminalText
 
 /// `pipamctl address`
@@ -108,7 +109,7 @@ struct Address: AsyncParsableCommand {
                 address in the network, the claim gets that one, unless it is somebody else's or \
                 in a DHCP range.
                 """)
-        var vmid: UInt32?
+        var vmid: VMID?
 
         @Flag(
             help: """
@@ -144,7 +145,8 @@ struct Address: AsyncParsableCommand {
                 followGuest: followGuest ? true : nil)
             request.id = holder.id
             request.name = name
-            request.vmid = vmid
+            request.vmid = vmid?.number
+            request.site = vmid?.site.key
             request.allowDevice = allowDevice ? true : nil
             let answer = try await common.withClient { client in
                 let text = part?.line ?? \.text

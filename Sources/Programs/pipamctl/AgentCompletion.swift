@@ -15,7 +15,7 @@ enum AgentCompletion {
             let isNumber = beginning.first?.isNumber == true
             return await offer(words, beginning, GuestAPI.list(.init())) { answer in
                 answer.guests.flatMap { guest in
-                    [guest.name, isNumber || guest.name == nil ? "\(guest.vmid)" : nil]
+                    [guest.name, isNumber || guest.name == nil ? "\(guest.id)" : nil]
                         .compactMap(\.self)
                 }
             }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Control
 import Glibc
+import Inventory
 import TerminalText
 
 /// Options of the commands that show a status.
@@ -16,10 +17,12 @@ struct GuestArgument: ParsableArguments {
         completion: AgentCompletion.guests)
     var guest: String
 
-    func vmid(_ common: CommonOptions) async throws -> UInt32 {
+    func vmid(_ common: CommonOptions) async throws -> VMID {
         try await common.withClient { try await $0.guestNumber(guest) }
     }
 }
+
+extension VMID: ExpressibleByArgument {}
 
 /// The option that tells networks with the same addresses apart.
 struct ScopeOption: ParsableArguments {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Control
 import ControlText
+import Inventory
 
 extension Guest {
     /// `pipamctl guest set`
@@ -55,7 +56,7 @@ extension Guest {
             request.interface = interface
             request.replace = replace
             request.dryRun = trial.dryRun
-            request.vmid = try await guest.vmid(common)
+            request.refer(to: try await guest.vmid(common))
             try await common.show(GuestAPI.set(request), text: \.text)
         }
     }
@@ -100,7 +101,7 @@ extension Guest {
             request.aliases = alias && aliases.isEmpty
             request.onlyAliases = aliases
             request.link = link
-            request.vmid = try await guest.vmid(common)
+            request.refer(to: try await guest.vmid(common))
             try await common.show(GuestAPI.unset(request), text: \.text)
         }
     }
@@ -118,7 +119,7 @@ extension Guest {
         @OptionGroup var dialog: EditDialog
 
         @Argument(help: "The guest's VMID (default: all missing guests).")
-        var vmid: UInt32?
+        var vmid: VMID?
 
         @Option(
             help: "Forget the guests of this host instead, which has left both Proxmox and pipam.")

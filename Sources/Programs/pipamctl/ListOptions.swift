@@ -5,6 +5,9 @@ import TerminalText
 
 /// The options of the lists of guests, addresses and records.
 struct ListOptions: ParsableArguments {
+    @Option(help: "Only the hosts and guests of this site.")
+    var site: String?
+
     @Option(name: [.long, .customLong("node")], help: "Only this host and its guests.")
     var host: String?
 
@@ -50,6 +53,7 @@ struct ListOptions: ParsableArguments {
 
     var filter: ListFilter {
         var filter = ListFilter()
+        filter.site = site
         filter.host = host
         filter.network = network
         filter.vlan = vlan

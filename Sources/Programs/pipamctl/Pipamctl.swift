@@ -165,7 +165,7 @@ struct Guest: AsyncParsableCommand {
 
         func run() async throws {
             let number = try await guest.vmid(common)
-            try await common.show(reading.of(GuestAPI.show(number)), text: \.text)
+            try await common.show(reading.of(GuestAPI.show(.init(number))), text: \.text)
         }
     }
 }

@@ -9,10 +9,9 @@ package struct GuestMark: Hashable, Sendable {
 
     /// The mark of a guest's objects.
     ///
-    /// - Parameter cluster: the cluster whose marks we write. After a restore, that is the lost
-    ///   one, not the guest's own.
+    /// - Parameter cluster: the cluster whose marks we write; after a restore, the lost one.
     package init(_ id: GuestID, of cluster: ClusterID) {
-        text = "\(cluster)/\(id.vmid)/\(id.incarnation)"
+        text = "\(cluster)/\(id.vmid.number)/\(id.incarnation)"
     }
 
     /// The mark of objects that a cluster's guests share.
@@ -44,13 +43,13 @@ package struct GuestMark: Hashable, Sendable {
 
     /// The guest that the mark names; `nil` if it is another cluster's or names none.
     ///
-    /// - Parameter own: the cluster that the guests are in now, which differs after a restore.
-    package func guest(in cluster: ClusterID, now own: ClusterID) -> GuestID? {
+    /// - Parameter site: the one whose guests have marks of `cluster`.
+    package func guest(in cluster: ClusterID, at site: SiteID) -> GuestID? {
         let parts = text.split(separator: "/", maxSplits: 2, omittingEmptySubsequences: false)
         guard parts.count == 3, belongs(to: cluster), let number = UInt32(parts[1]) else {
             return nil
         }
-        return GuestID(cluster: own, vmid: number, incarnation: String(parts[2]))
+        return GuestID(vmid: VMID(number, at: site), incarnation: String(parts[2]))
     }
 }
 
@@ -59,7 +58,6 @@ extension IPAMPlanRequest {
     ///
     /// - Parameter cluster: whose marks we write.
     package func guest(named mark: GuestMark, in cluster: ClusterID) -> GuestID? {
-        let known = guests.keys.first ?? only?.first ?? leftOut.first
-        return mark.guest(in: cluster, now: known?.cluster ?? cluster)
+        mark.guest(in: cluster, at: site)
     }
 }

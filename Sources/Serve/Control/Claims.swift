@@ -57,6 +57,7 @@ package enum ClaimAPI {
         Field("ttl_seconds", \.ttlSeconds, .number(AddressClaimRequest.lifeSecondsBounds)),
         Field("follow_guest", \.followGuest, .flag),
         Field("vmid", \.vmid, .number(1...UInt32.max)),
+        Field("site", \.site, .site),
         Field("allow_device", \.allowDevice, .flag),
         Field("dry_run", \.dryRun, .flag),
     ]
@@ -141,6 +142,9 @@ package struct AddressClaimRequest: HolderRequest, Hashable {
     /// The VMID of that guest, which goes before its name. If it has an address in the network, a
     /// new claim gets that one, unless it is somebody else's or in a DHCP range.
     package var vmid: UInt32?
+    /// The site whose guests the name, the VMID or the key may mean; missing for that of the host
+    /// which answers.
+    package var site: String?
     /// Take the address although a device uses it: the one that the request names or the key had,
     /// or any if no other is left. By default true with both `id` and `address`, else false.
     package var allowDevice: Bool?

@@ -1,4 +1,4 @@
-import Inventory
+package import Inventory
 
 /// The operations on guests.
 /// - Group: guests
@@ -15,17 +15,16 @@ package enum GuestAPI {
 
     /// Get one guest with all its names and addresses.
     /// - ID: getGuest
-    /// - `vmid`: The guest's number in Proxmox.
     /// - Example: {vmid: 101}
-    package static let show = ControlOperation<UInt32, GuestAnswer>(
+    package static let show = ControlOperation<GuestLookup, GuestAnswer>(
         .get("/v1/guests/{vmid}", reading: .stale, remote: .readOnly, membersMayAsk: true),
-        defaults: 0,
-        fields: [Field("vmid", \.self, .number).required()])
+        defaults: .init(0),
+        fields: [Field("vmid", \.vmid, .number).required(), Field("site", \.site, .site)])
 
     /// Get the named guests as Ansible's inventory.
     ///
-    /// The groups are all, one for each state such as running, tag_TAG and pool_POOL. Other
-    /// characters than letters and digits become underscores.
+    /// The groups are all, one for each state such as running, tag_TAG and pool_POOL, and with
+    /// several sites site_SITE. Other characters than letters and digits become underscores.
     /// - ID: getInventory
     /// - Example: {tag: web, pool: shop}
     package static let inventory = ControlOperation<GuestChoice, AnsibleInventory>(
@@ -57,7 +56,7 @@ package enum GuestAPI {
     package static let set = ControlOperation<GuestSetRequest, EditAnswer>(
         .post("/v1/guests/{vmid}/set", remote: .changing), defaults: .init(),
         fields: [
-            Field("vmid", \.vmid, .number).required(),
+            Field("vmid", \.vmid, .number).required(), Field("site", \.site, .site),
             Field("name", \.name, .name),
             Field("aliases", \.aliases, .names(64, length: 255)),
             Field("addresses", \.addresses, .texts(64, length: 255)),
@@ -75,7 +74,7 @@ package enum GuestAPI {
     package static let unset = ControlOperation<GuestUnsetRequest, EditAnswer>(
         .post("/v1/guests/{vmid}/unset", remote: .changing), defaults: .init(),
         fields: [
-            Field("vmid", \.vmid, .number).required(),
+            Field("vmid", \.vmid, .number).required(), Field("site", \.site, .site),
             Field("name", \.name, .flag),
             Field("addresses", \.addresses, .flag),
             Field("aliases", \.aliases, .flag),
@@ -91,7 +90,8 @@ package enum GuestAPI {
     package static let hide = ControlOperation<GuestHideRequest, GuestHideAnswer>(
         .post("/v1/guests/{vmid}/hide", remote: .changing), defaults: .init(vmid: 0),
         fields: [
-            Field("vmid", \.vmid, .number).required(), Field("dry_run", \.dryRun, .flag),
+            Field("vmid", \.vmid, .number).required(), Field("site", \.site, .site),
+            Field("dry_run", \.dryRun, .flag),
             Field("seen", \.seen, .number),
             Field("comment", \.comment, .phrase(RecordAddRequest.maximumCommentOctets)),
         ])
@@ -103,7 +103,8 @@ package enum GuestAPI {
     package static let unhide = ControlOperation<GuestHideRequest, GuestHideAnswer>(
         .post("/v1/guests/{vmid}/unhide", remote: .changing), defaults: .init(vmid: 0),
         fields: [
-            Field("vmid", \.vmid, .number).required(), Field("dry_run", \.dryRun, .flag),
+            Field("vmid", \.vmid, .number).required(), Field("site", \.site, .site),
+            Field("dry_run", \.dryRun, .flag),
             Field("seen", \.seen, .number),
         ])
 
@@ -112,13 +113,15 @@ package enum GuestAPI {
     package static let forget = ControlOperation<ForgetRequest, EditAnswer>(
         .post("/v1/missing-guests/forget", remote: .changing), defaults: .init(),
         fields: [
-            Field("vmid", \.vmid, .number), Field("dry_run", \.dryRun, .flag),
+            Field("vmid", \.vmid, .number), Field("site", \.site, .site),
+            Field("dry_run", \.dryRun, .flag),
             Field("seen", \.seen, .number), Field("host", \.host, .text(255)),
         ])
 
     private static let choice: [Field<GuestChoice>] = [
         Field("tag", \.tag, .text(255)),
         Field("pool", \.pool, .text(255)),
+        Field("site", \.site, .site),
         Field("unnamed", \.includesUnnamed, .flag),
     ]
 }
@@ -129,6 +132,8 @@ package struct GuestChoice: Hashable, Sendable {
     package var tag: String?
     /// Only guests in this pool, or in one below it.
     package var pool: String?
+    /// Only guests of this site.
+    package var site: String?
     /// Also guests that have an address and no name in DNS, under their names in Proxmox or as
     /// guest_VMID. Hidden and ignored guests are never listed.
     package var includesUnnamed = false
@@ -136,10 +141,25 @@ package struct GuestChoice: Hashable, Sendable {
     package var port: UInt16 = 0
 }
 
+/// Selects the guest of `GET /v1/guests/{vmid}`.
+package struct GuestLookup: GuestRequest, Hashable, Sendable {
+    /// The guest's number in Proxmox.
+    package var vmid: UInt32
+    /// The guest's site; missing for that of the host which answers.
+    package var site: String?
+
+    package init(_ guest: VMID) {
+        vmid = guest.number
+        site = guest.site.key
+    }
+}
+
 /// The body of `POST /v1/guests/{vmid}/set`. What it does not name stays as it is.
-package struct GuestSetRequest: ConditionalRequest, Hashable {
+package struct GuestSetRequest: GuestRequest, ConditionalRequest, Hashable {
     /// The guest's number in Proxmox.
     package var vmid: UInt32 = 0
+    /// The guest's site; missing for that of the host which answers.
+    package var site: String?
     /// The guest's DNS name, with or without domain; "none" removes the one that is set.
     package var name: String?
     /// Aliases to add to those already set; each may begin with "*.".
@@ -162,9 +182,11 @@ package struct GuestSetRequest: ConditionalRequest, Hashable {
 }
 
 /// The body of `POST /v1/guests/{vmid}/unset`. If it names nothing, everything is unset.
-package struct GuestUnsetRequest: ConditionalRequest, Hashable {
+package struct GuestUnsetRequest: GuestRequest, ConditionalRequest, Hashable {
     /// The guest's number in Proxmox.
     package var vmid: UInt32 = 0
+    /// The guest's site; missing for that of the host which answers.
+    package var site: String?
     /// Unset the name.
     package var name = false
     /// Unset the addresses.
@@ -182,16 +204,19 @@ package struct GuestUnsetRequest: ConditionalRequest, Hashable {
 }
 
 /// The request of `POST /v1/guests/{vmid}/hide` and `.../unhide`. Only `hide` sends `comment`.
-package struct GuestHideRequest: ConditionalRequest, Hashable {
+package struct GuestHideRequest: GuestRequest, ConditionalRequest, Hashable {
     /// The guest's number in Proxmox.
     package var vmid: UInt32
+    /// The guest's site; missing for that of the host which answers.
+    package var site: String?
     /// The reason, at most 200 bytes in UTF-8.
     package var comment: String?
     package var dryRun = false
     package var seen: Fingerprint?
 
-    package init(vmid: UInt32, comment: String? = nil) {
-        self.vmid = vmid
+    package init(vmid: VMID, comment: String? = nil) {
+        self.vmid = vmid.number
+        site = vmid.site.key
         self.comment = comment
     }
 }
@@ -200,14 +225,17 @@ package struct GuestHideRequest: ConditionalRequest, Hashable {
 package struct ForgetRequest: ConditionalRequest, Hashable {
     /// The guest to forget; `nil` for all that are still missing after a restore.
     package var vmid: UInt32?
+    /// The guest's site; missing for that of the host which answers.
+    package var site: String?
     /// Forget the guests of this host instead, which has left both Proxmox and pipam.
     package var host: String?
     package var dryRun: Bool
     package var seen: Fingerprint?
 
-    package init(vmid: UInt32? = nil, host: String? = nil, dryRun: Bool = false) {
+    package init(vmid: VMID? = nil, host: String? = nil, dryRun: Bool = false) {
         self.host = host
-        self.vmid = vmid
+        self.vmid = vmid?.number
+        site = vmid?.site.key
         self.dryRun = dryRun
     }
 }

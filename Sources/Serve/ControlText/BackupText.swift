@@ -52,12 +52,12 @@ extension GuestHideAnswer {
     package var text: String {
         if edit?.outcome == .unchanged {
             let status = isHidden ? "hidden already" : "not hidden"
-            return "Guest \(vmid) is \(status). Nothing was changed.\n"
+            return "Guest \(id) is \(status). Nothing was changed.\n"
                 + section("Warnings", edit?.warnings ?? [])
         }
         // Names end with a dot, so the sentence needs none.
         let list = names.isEmpty ? "it has no names." : names.joined(separator: ", ")
-        return text(after: "Guest \(vmid) is \(isHidden ? "hidden" : "published again"): \(list)\n")
+        return text(after: "Guest \(id) is \(isHidden ? "hidden" : "published again"): \(list)\n")
             + section("Warnings", edit?.warnings ?? [])
     }
 }

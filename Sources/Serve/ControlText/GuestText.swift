@@ -3,25 +3,30 @@ import TerminalText
 
 extension GuestListAnswer: TabularAnswer {
     package static let headings = [
-        "VMID", "TYPE", "NODE", "STATUS", "NAME", "PUBLISHED NAME", "ADDRESS", "UNPUBLISHED",
+        "SITE", "VMID", "TYPE", "NODE", "STATUS", "NAME", "PUBLISHED NAME", "ADDRESS",
+        "UNPUBLISHED",
     ]
 
     /// A table, in which a guest with several names or addresses takes several lines.
     package var text: String {
+        // With one site, the first column is left out.
+        let skipped = guests.contains { $0.site != nil } ? 0 : 1
         var table = TextTable(
-            Self.headings, minor: ["TYPE", "NODE", "STATUS", "UNPUBLISHED"],
-            whole: ["VMID", "NAME", "PUBLISHED NAME", "ADDRESS"])
+            Array(Self.headings[skipped...]), minor: ["TYPE", "NODE", "STATUS", "UNPUBLISHED"],
+            whole: ["SITE", "VMID", "NAME", "PUBLISHED NAME", "ADDRESS"])
         if Set(guests.map(\.node)).count == 1 { table.onRequest = ["NODE"] }
         for guest in guests {
             let names = guest.allNames
             let addresses = guest.knownAddresses
-            table.append(
-                "\(guest.vmid)", guest.type, guest.node, guest.state, guest.name, names.first,
-                addresses.first, guest.reason)
+            let cells: [String?] = [
+                guest.site, "\(guest.vmid)", guest.type, guest.node, guest.state, guest.name,
+                names.first, addresses.first, guest.reason,
+            ]
+            table.append(cells[skipped...].map { $0 ?? Wording.nothing })
             for line in 1..<max(1, names.count, addresses.count) {
                 let name = line < names.count ? names[line] : ""
                 let address = line < addresses.count ? addresses[line] : ""
-                table.append("", "", "", "", "", name, address, "")
+                table.append(Array(["", "", "", "", "", "", name, address, ""][skipped...]))
             }
         }
         return guests.isEmpty ? "No guest is known yet; see pipamctl status.\n" : table.text
@@ -73,7 +78,7 @@ extension GuestAnswer {
                     "\($0.value): \($0.reason ?? "no reason is known")"
                 })
             + section(
-                "You gave its name away", cededName.map { [$0.sentence, $0.offer(to: vmid)] } ?? [])
+                "You gave its name away", cededName.map { [$0.sentence, $0.offer(to: id)] } ?? [])
             + end
     }
 
@@ -85,9 +90,9 @@ extension GuestAnswer {
 
     /// The first line of `guest show`: the guest's name, state, host and resources.
     private var head: String {
-        var parts = ["\(type) guest \(vmid)", name.map { "named \($0)" } ?? "without name"]
+        var parts = ["\(type) guest \(id)", name.map { "named \($0)" } ?? "without name"]
         if TableLayout.current.isTerminal {
-            let number = "\(type == "lxc" ? "CT" : "VM") \(vmid)"
+            let number = "\(type == "lxc" ? "CT" : "VM") \(id)"
             parts = [name.map { "\($0) (\(number))" } ?? number]
         }
         if let hostName { parts.append("calls itself \(hostName)") }

@@ -34,9 +34,14 @@ extension ListAnswer {
 
     /// A line with the names of the fields, and one for each item.
     ///
-    /// - Parameter chosen: the fields to print; `nil` for the usual ones.
+    /// - Parameter chosen: the fields to print; `nil` for the usual ones, and any sites.
     package func csv(_ chosen: [String]?) -> String {
-        let columns = (chosen ?? Self.usualFields).compactMap(Self.fields.firstIndex)
+        let values = values
+        let hasSites = Self.fields.firstIndex(of: "site").map { column in
+            values.contains { !$0[column].isEmpty }
+        }
+        let usual = Self.usualFields.filter { $0 != "site" || hasSites == true }
+        let columns = (chosen ?? usual).compactMap(Self.fields.firstIndex)
         return ([Self.fields] + values).map { row in
             CSVText.line(columns.map { row[$0].printable })
         }.joined()
@@ -52,7 +57,7 @@ extension GuestListAnswer: ListAnswer {
     package var values: [[String]] {
         guests.map { guest in
             let lists: [[String]?] = [
-                ["\(guest.vmid)"], [guest.type], [guest.node],
+                guest.site.map { [$0] }, ["\(guest.vmid)"], [guest.type], [guest.node],
                 [guest.state], guest.name.map { [$0] },
                 guest.ownNames, guest.addresses, guest.reason.map { [$0] }, guest.aliases,
                 guest.unpublishedAddresses, guest.macs, guest.vlans.map(\.description), guest.tags,
@@ -72,7 +77,7 @@ extension AddressListAnswer: ListAnswer {
     package static let fields = usualFields + HintColumns.headings.map(TableLayout.columnName)
     package static let usualFields =
         usualHeadings.map(TableLayout.columnName) + [
-            "vmid", "status", "mac", "dns-name", "conflict", "note",
+            "site", "vmid", "status", "mac", "dns-name", "conflict", "note",
         ]
 
     package var values: [[String]] {
@@ -83,7 +88,8 @@ extension AddressListAnswer: ListAnswer {
             let texts: [String?] = [
                 row.address, claim?.subnet, row.routingDomain, claim?.key, claim?.state.rawValue,
                 claim?.fence.description, claim?.expiresAt.map(Wording.time),
-                use?.kind.rawValue ?? "claim", use?.name, use?.vmid?.description, use?.status,
+                use?.kind.rawValue ?? "claim", use?.name, use?.site, use?.vmid?.description,
+                use?.status,
                 use?.mac, use?.dnsName, Wording.yesOrNo(row.isConflict),
                 use?.note ?? row.others.lazy.compactMap(\.note).first,
                 row.hintedUse?.vendor, row.hintedUse?.reportedName,

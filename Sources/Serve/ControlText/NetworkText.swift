@@ -1,4 +1,5 @@
 package import Control
+import Inventory
 import TerminalText
 
 extension NetworkListAnswer: TabularAnswer {
@@ -220,14 +221,14 @@ extension AddressHolder {
     var label: String {
         // The name of a further address at a guest's NIC is "behind NAME".
         if kind == .device, let vmid, TableLayout.current.isTerminal {
-            return "\(name) (guest \(vmid))"
+            return "\(name) (guest \(VMID(vmid, key: site)))"
         }
         if kind == .ipam, TableLayout.current.isBrief {
             return name.isEmpty ? evidence : "\(name) (\(provider ?? evidence))"
         }
         let state = status.flatMap { $0 == "running" ? nil : " (\($0))" } ?? ""
         let parts = [
-            vmid.map(String.init), name.isEmpty ? nil : name + state,
+            vmid.map { "\(VMID($0, key: site))" }, name.isEmpty ? nil : name + state,
             aliases.map { "(also \($0.joined(separator: ", ")))" }, note.map { "\"\($0)\"" },
             link.map { "link \($0)" },
         ]

@@ -1,4 +1,5 @@
 package import Control
+import Inventory
 import TerminalText
 
 extension RecordChangeAnswer {
@@ -16,7 +17,8 @@ extension RecordChangeAnswer {
             if rest > 0 { text += "and \(Wording.count(rest, "further record set"))\n" }
         }
         if !guests.isEmpty {
-            let numbers = guests.map(String.init).joined(separator: ", ")
+            let numbers = guests.indices.map { VMID(guests[$0], key: guestSites?[$0]).description }
+                .joined(separator: ", ")
             text += "guests that lose names: \(numbers)\n"
         }
         let place = key.map { "key \($0)" } ?? (zone == "." ? "in no zone" : zone)

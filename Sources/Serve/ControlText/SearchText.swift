@@ -26,7 +26,7 @@ extension SearchAnswer {
             whole: ["VMID", "NAME", "PUBLISHED NAME", "ADDRESSES", "MAC"])
         for guest in guests {
             table.append(
-                "\(guest.vmid)", guest.name, guest.state, guest.node, Wording.list(guest.allNames),
+                "\(guest.id)", guest.name, guest.state, guest.node, Wording.list(guest.allNames),
                 Wording.list(guest.addresses + guest.unpublishedAddresses),
                 Wording.list(guest.macs), Wording.list(guest.tags))
         }

@@ -39,7 +39,7 @@ extension TopologyAnswer.Host {
     }
 
     fileprivate var guestLines: [String] {
-        let guests = Dictionary(grouping: interfaces, by: \.vmid).sorted { $0.key < $1.key }
+        let guests = Dictionary(grouping: interfaces, by: \.id).sorted { $0.key < $1.key }
         let names = Set(links.map(\.name))
         return guests.flatMap { vmid, interfaces in
             let title = "\(vmid) \(interfaces[0].name ?? Wording.nothing)"

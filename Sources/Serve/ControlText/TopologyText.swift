@@ -26,7 +26,7 @@ func driftSection(_ lines: [String]) -> String {
 extension TopologyAnswer.Duplicate {
     package var line: String {
         let holders = holders.map { holder in
-            "\(holder.vmid) \(holder.name ?? Wording.nothing) \(holder.interface) on \(holder.node)"
+            "\(holder.id) \(holder.name ?? Wording.nothing) \(holder.interface) on \(holder.node)"
                 + (holder.isRunning ? "" : " (stopped)")
         }
         return "\(address): \(holders.joined(separator: ", "))"
@@ -116,7 +116,7 @@ extension TopologyAnswer.Link {
 }
 
 extension TopologyAnswer.Interface {
-    fileprivate var title: String { "\(vmid) \(name ?? Wording.nothing) \(key)" }
+    fileprivate var title: String { "\(id) \(name ?? Wording.nothing) \(key)" }
 
     /// A guest that may tag frames itself can still have an uplink in those VLANs. Of a stopped
     /// one, only its own tag is known.

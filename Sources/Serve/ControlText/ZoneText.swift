@@ -1,4 +1,5 @@
 package import Control
+import Inventory
 import TerminalText
 
 extension ZoneListAnswer: TabularAnswer {
@@ -35,7 +36,9 @@ extension RecordListAnswer: TabularAnswer {
 
 extension RecordItem {
     /// The record's owner for display: a guest's VMID, an update key, or else its origin.
-    var owner: String { guest.map { "\($0)" } ?? key.map { "key \($0)" } ?? origin.rawValue }
+    var owner: String {
+        guest.map { "\(VMID($0, key: site))" } ?? key.map { "key \($0)" } ?? origin.rawValue
+    }
 
     /// The COMMENT cell: the operator's comment or else, where known, what overrides the record,
     /// its last write, its requester and its MAC address.

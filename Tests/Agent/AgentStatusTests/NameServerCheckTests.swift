@@ -39,7 +39,7 @@ import Zones
 
     @Test func aNameServerInAnotherNetworkIsReportedWithTheKeyThatMendsIt() throws {
         let problem = NameServerCheck.problem(
-            try state(), try configuration("10.20.0.2"), node: "pve1")
+            try state(), try configuration("10.20.0.2"), on: "pve1")
         #expect(problem?.message.contains("pve1 at 192.0.2.11") == true)
         #expect(
             problem?.remedy.hasSuffix("in dns.name_servers, such as ns1 = [\"10.20.0.2\"]") == true)
@@ -51,7 +51,7 @@ import Zones
         configuration.nameserver.listen = try listen.map {
             Endpoint(address: try #require(IPAddress($0)), port: 53)
         }
-        #expect(NameServerCheck.problem(try state(), configuration, node: "pve1") == nil)
+        #expect(NameServerCheck.problem(try state(), configuration, on: "pve1") == nil)
     }
 
     @Test func whatTheOperatorNamesIsRight() throws {
@@ -63,7 +63,7 @@ import Zones
             ]
         }
         let configuration = try configuration("10.20.0.2")
-        #expect(NameServerCheck.problem(named, configuration, node: "pve1") == nil)
+        #expect(NameServerCheck.problem(named, configuration, on: "pve1") == nil)
     }
 
     @Test func beforeThereIsAnAgentTheHostsOwnNameDecides() throws {

@@ -10,7 +10,7 @@ import Testing
     private static let cluster = ClusterID(high: 1, low: 2)
     private static let mac = "BC:24:11:AA:BB:01"
     private static let builder = GuestReportBuilder(
-        cluster: cluster, node: "pve1",
+        site: .lone, node: "pve1",
         routingDomains: RoutingDomain("blue").map { ["vnet1": $0, "tenants": $0] } ?? [:],
         zones: ["vnet2": "tenants"])
 

@@ -18,7 +18,7 @@ import Zones
     /// A cluster whose machine 105 runs on pve1, with an address from its guest agent.
     private func start() async throws -> AloneKeeper {
         let alone = try await StateStore.alone(nowSeconds: cluster.seconds)
-        let id = GuestID(cluster: Self.id, vmid: 105, incarnation: "")
+        let id = GuestID(vmid: 105, incarnation: "")
         var guest = Guest(id: id, kind: .qemu, node: "pve1")
         guest.name = "web"
         guest.runState = .running

@@ -47,7 +47,7 @@ struct MovingHost: ~Copyable {
         var configuration = Configuration()
         if hasAPI { configuration.proxmox.urls = ["https://192.0.2.1:8006"] }
         let proposer = GuestProposer(
-            GuestMerge(configuration, cluster: cluster), stateStore: stateStore)
+            GuestMerge(configuration, site: .lone), stateStore: stateStore)
         watch = HostWatch(
             view: view, configuration: configuration, proposer: proposer, stateStore: stateStore,
             parts: PartStatus(startedSeconds: 0), logger: Logger(label: "test"))

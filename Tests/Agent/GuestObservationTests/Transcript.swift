@@ -25,7 +25,7 @@ struct Transcript {
     private var guests: [UInt32: HostGuest] = [:]
 
     init(withdrawsStopped: Bool = false) throws {
-        merge = GuestMerge(Configuration(), cluster: sample.id)
+        merge = GuestMerge(Configuration(), site: .lone)
         seconds = sample.seconds
         var settings = try sample.settings()
         settings.naming.withdrawsStopped = withdrawsStopped
@@ -81,7 +81,7 @@ struct Transcript {
         _ addresses: String..., of vmid: UInt32 = 100, ago: Int = 0, on node: String = "pve1",
         others: [ObservedInterface] = []
     ) throws {
-        var guest = try #require(state.guest(numbered: vmid)?.guest)
+        var guest = try #require(state.guest(numbered: VMID(vmid, at: .lone))?.guest)
         let configured = GuestConfiguration(guests[vmid]?.settings ?? [:], kind: .qemu).interfaces
         guest.interfaces = AddressMatch.attach(
             [Self.nic(addresses)] + others, to: configured, origin: .agent)
@@ -131,7 +131,7 @@ struct Transcript {
     }
 
     func guest(_ vmid: UInt32 = 100) throws -> Guest {
-        try #require(state.guest(numbered: vmid)?.guest)
+        try #require(state.guest(numbered: VMID(vmid, at: .lone))?.guest)
     }
 
     var awaitsReview: Bool { merge.nextExpiry != nil }
@@ -161,7 +161,7 @@ struct Transcript {
 
     private mutating func report(_ vmids: [UInt32]) throws {
         for vmid in vmids {
-            let known = state.guest(numbered: vmid)
+            let known = state.guest(numbered: VMID(vmid, at: .lone))
             let isGone = known?.goneAtSeconds != nil
             let moment = Moment(now, seconds: seconds)
             guard

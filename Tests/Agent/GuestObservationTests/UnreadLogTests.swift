@@ -34,7 +34,7 @@ import Testing
 
     @Test func aGuestThatWasDestroyedMeanwhileIsGone() async throws {
         let alone = try await StateStore.alone(nowSeconds: seconds)
-        let id = GuestID(cluster: Self.cluster, vmid: 105, incarnation: "")
+        let id = GuestID(vmid: 105, incarnation: "")
         let guest = Guest(id: id, kind: .qemu, node: "pve1")
         alone.log.leaveUnread(
             [

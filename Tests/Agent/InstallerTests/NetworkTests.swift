@@ -70,7 +70,8 @@ import Testing
         ]
         let guests = addresses.enumerated().map { number, address in
             var guest = GuestListAnswer.GuestSummary(
-                vmid: 100 + UInt32(number), type: "lxc", node: "pve1", status: "running",
+                vmid: VMID(100 + UInt32(number), at: .lone), type: "lxc", node: "pve1",
+                status: "running",
                 isGone: false, unpublished: 1, code: number == 5 ? nil : "network_unmapped")
             guest.unpublishedAddresses = [address]
             return guest

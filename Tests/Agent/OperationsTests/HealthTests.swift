@@ -125,7 +125,9 @@ import Testing
     @Test func whatAilsManyGuestsAlikeIsReportedOnce() async throws {
         agent.parts.updateSource { source in
             source.problems =
-                (100..<130).map { Problem(.guestNotListed, .guest($0), "not listed") }
+                (100..<130).map {
+                    Problem(.guestNotListed, .guest(VMID($0, at: .lone)), "not listed")
+                }
                 + [Problem(.guestNotListed, .guest(7), "not listed", remedies: ["another"])]
         }
         let abouts = try await agent.problems.map(\.about)

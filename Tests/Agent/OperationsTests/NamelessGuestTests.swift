@@ -50,8 +50,9 @@ import Testing
             #expect(notice.remedy.hasSuffix("pipamctl guest hide \(vmid)"))
         }
         #expect(
-            try await agent.control.guests.show(104).text.hasSuffix("pipamctl guest hide 104\n"))
-        #expect(try await agent.control.guests.show(104).text.contains("qm unlock 104"))
+            try await agent.control.guests.show(.init(104)).text.hasSuffix(
+                "pipamctl guest hide 104\n"))
+        #expect(try await agent.control.guests.show(.init(104)).text.contains("qm unlock 104"))
         #expect(
             try await agent.control.guests.list(GuestQuery()).text.contains("  no guest agent\n"))
     }
@@ -103,14 +104,14 @@ import Testing
         copy.guest.runState = .stopped
         try await agent.apply(.reportGuests([copy]))
         _ = try await agent.control.status.status()
-        let shown = try await agent.control.guests.show(101)
+        let shown = try await agent.control.guests.show(.init(101))
         let advice = [
             "Give copy (VM 101) another address inside the VM, at its console in Proxmox."
         ]
         #expect(shown.problem?.explanations?.first?.advice == advice)
         #expect(shown.problem?.action == nil && shown.otherProblems == nil)
         #expect(
-            try await agent.control.guests.show(100).otherProblems?.map(\.code) == [
+            try await agent.control.guests.show(.init(100)).otherProblems?.map(\.code) == [
                 "address_contested"
             ])
     }

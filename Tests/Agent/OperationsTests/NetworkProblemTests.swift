@@ -13,7 +13,7 @@ import Testing
         _ vmid: UInt32, address: String? = nil, tag: Int? = nil, live: Int? = nil
     ) -> GuestReport {
         var guest = Guest(
-            id: GuestID(cluster: cluster, vmid: vmid, incarnation: ""), kind: .qemu, node: "pve1")
+            id: GuestID(vmid: VMID(vmid, at: .lone), incarnation: ""), kind: .qemu, node: "pve1")
         guest.runState = .running
         var interface = GuestInterface(key: "net0")
         interface.mac = MACAddress(bits: 0xBC24_1100_0000 + UInt64(vmid))

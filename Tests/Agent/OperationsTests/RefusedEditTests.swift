@@ -211,7 +211,7 @@ import Testing
         let report = SDNReport(layout: SDNLayout(vnets: vnets, subnets: subnets))
         #expect(report.layout?.exceedsLimit == true)
         let changes = { @Sendable (state: ReplicatedState) in
-            state.sdn.changes(by: report, routingDomains: [:])
+            state.sdn.changes(by: report, at: .lone, routingDomains: [:])
         }
         let first = changes(await agent.stateStore.state)
         #expect(first.map { $0.layout?.exceedsLimit } == [false])

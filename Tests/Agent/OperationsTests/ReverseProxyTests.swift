@@ -55,7 +55,7 @@ import Testing
         #expect(try await notices("guest_name_taken").isEmpty)
         let list = try await agent.control.guests.list(.init()).text
         #expect(list.contains("10.0.0.2") && list.contains("leads to proxy.example.com"))
-        let guest = try await agent.control.guests.show(102)
+        let guest = try await agent.control.guests.show(.init(102))
         #expect(guest.text.contains("set 102 --name films-") && guest.problem == nil)
     }
 
@@ -69,7 +69,7 @@ import Testing
             #expect(warnings.contains { $0.hasPrefix("the aliases of films") })
         }
         #expect(try await agent.control.muting.list().problems.map(\.code) == before)
-        #expect(try await agent.control.guests.show(102).problem == nil)
+        #expect(try await agent.control.guests.show(.init(102)).problem == nil)
     }
 
     @Test func aGuestThatMeetsAnOlderRecordIsReported() async throws {

@@ -212,7 +212,7 @@ import Zones
         let answer = try await control.records.add(
             .init(name: "web1.example.com", type: "A", data: ["10.0.0.9"], replace: true))
         #expect(answer.guests == [101])
-        let guest = try await control.guests.show(101)
+        let guest = try await control.guests.show(.init(101))
         let items = guest.names + guest.addresses
         #expect(items.contains { $0.reason?.contains("your own") == true })
     }

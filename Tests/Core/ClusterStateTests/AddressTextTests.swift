@@ -10,7 +10,7 @@ import Testing
     /// A report whose only address was replaced by a text of the same length.
     private func octets(with text: String) throws -> [UInt8] {
         var guest = Guest(
-            id: GuestID(cluster: Self.cluster, vmid: 100, incarnation: ""), kind: .qemu,
+            id: GuestID(vmid: 100, incarnation: ""), kind: .qemu,
             node: "pve1")
         var interface = GuestInterface(key: "net0")
         interface.addresses = [
@@ -29,7 +29,7 @@ import Testing
 
     @Test(arguments: ["10.20.30.41/32", "10.200.30.40/0", "2001:db8::1/64", "2001:db8::/128"])
     func addressesAreRead(text: String) throws {
-        let command = try Command(decoding: try octets(with: text), cluster: Self.cluster)
+        let command = try Command(decoding: try octets(with: text))
         guard case .reportGuests(let reports) = command.body else {
             Issue.record("\(command.body)")
             return
@@ -47,7 +47,7 @@ import Testing
         #expect(InterfaceAddress(text) == nil)
         let octets = try octets(with: text)
         #expect(throws: ClusterStateError.self) {
-            try Command(decoding: octets, cluster: Self.cluster)
+            try Command(decoding: octets)
         }
     }
 }

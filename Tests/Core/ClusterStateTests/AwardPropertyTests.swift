@@ -168,7 +168,7 @@ private struct Rivals {
 
     private static func guest(_ vmid: UInt32) -> Guest {
         var guest = Guest(
-            id: GuestID(cluster: cluster, vmid: vmid, incarnation: ""), kind: .qemu, node: "pve1")
+            id: GuestID(vmid: VMID(vmid, at: .lone), incarnation: ""), kind: .qemu, node: "pve1")
         guest.name = "crowd"
         guest.runState = .running
         var interface = GuestInterface(key: "net0")

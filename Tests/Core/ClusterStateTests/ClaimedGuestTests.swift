@@ -19,7 +19,7 @@ import Testing
     }
 
     private mutating func destroy(_ vmid: UInt32) throws {
-        let id = try #require(cluster.state.guest(numbered: vmid)).guest.id
+        let id = try #require(cluster.state.guest(numbered: VMID(vmid, at: .lone))).guest.id
         try cluster.apply(.reportGone([id]), by: 1)
     }
 
@@ -30,8 +30,8 @@ import Testing
             pool: pool, key: .id(id),
             strategy: address.flatMap { IPAddress($0) }.map(ClaimStrategy.exactly) ?? .sequential,
             followsGuest: true)
-        request.guest = name.map { ClaimedGuest(name: $0) }
-        request.takeoverVMID = takingOver
+        request.guest = name.map { ClaimedGuest(name: $0, at: .lone) }
+        request.takeoverVMID = takingOver.map { VMID($0, at: .lone) }
         let outcome = try cluster.apply(.claim(request), by: 1)
         try cluster.restart()
         guard case .claimed(let claim) = outcome else { return outcome.refusal?.description ?? "" }

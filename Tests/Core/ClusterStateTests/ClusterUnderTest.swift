@@ -88,7 +88,7 @@ struct ClusterUnderTest {
     @discardableResult
     mutating func apply(_ proposal: Proposal) throws -> Applied {
         index += 1
-        let decoded = try Proposal(decoding: proposal.encoded(), cluster: state.cluster)
+        let decoded = try Proposal(decoding: proposal.encoded())
         return try Migration.apply(decoded, at: index, to: &state)
     }
 
@@ -124,7 +124,7 @@ struct ClusterUnderTest {
     /// A report on a guest that runs on a host and has one address.
     static func report(_ vmid: UInt32, on host: String, _ address: String) throws -> GuestReport {
         var guest = Guest(
-            id: GuestID(cluster: StateUnderTest.cluster, vmid: vmid, incarnation: ""),
+            id: GuestID(vmid: VMID(vmid, at: .lone), incarnation: ""),
             kind: .qemu, node: host)
         guest.name = "web\(vmid)"
         guest.runState = .running

@@ -30,7 +30,7 @@ import Zones
     }
 
     private mutating func set(_ vmid: UInt32, _ change: (inout GuestOverrides) -> Void) throws {
-        let guest = try #require(lab.state.guest(numbered: vmid)).guest
+        let guest = try #require(lab.state.guest(numbered: VMID(vmid, at: .lone))).guest
         var new = guest.overrides
         change(&new)
         try lab.apply(

@@ -92,7 +92,7 @@ private struct OldClaimCommands {
     }
 
     private mutating func id() -> GuestID {
-        GuestID(cluster: Self.cluster, vmid: UInt32(number(100...107)), incarnation: "")
+        GuestID(vmid: VMID(UInt32(number(100...107)), at: .lone), incarnation: "")
     }
 
     private mutating func key() -> ClaimKey {
@@ -159,7 +159,7 @@ private struct OldClaimCommands {
         guest.runState = random.oneIn(4) ? .stopped : .running
         guest.isTemplate = random.oneIn(12)
         var interface = GuestInterface(key: "net0")
-        interface.mac = MACAddress(bits: UInt64(guest.id.vmid) << 8)
+        interface.mac = MACAddress(bits: UInt64(guest.id.vmid.number) << 8)
         interface.bridge = "vmbr0"
         let origin: GuestAddress.Origin = random.oneIn(3) ? .configured : .agent
         interface.addresses = [InterfaceAddress(address(), prefixLength: 24)].compactMap(\.self)

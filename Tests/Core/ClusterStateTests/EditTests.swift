@@ -17,7 +17,7 @@ import Zones
     private mutating func set(
         _ vmid: UInt32, replaces: Bool = false, _ change: (inout GuestOverrides) throws -> Void
     ) throws {
-        let guest = try #require(cluster.state.guest(numbered: vmid)).guest
+        let guest = try #require(cluster.state.guest(numbered: VMID(vmid, at: .lone))).guest
         var new = guest.overrides
         try change(&new)
         try cluster.apply(
@@ -65,7 +65,7 @@ import Zones
     mutating func whatIsSetFollowsARestoreAndEndsWithItsGuest(name: String, goesOn: Bool) throws {
         try set(100) { $0.aliases = ["shop"] }
         let next = try cluster.report(100, name) {
-            $0.id = GuestID(cluster: StateUnderTest.cluster, vmid: 100, incarnation: "next")
+            $0.id = GuestID(vmid: 100, incarnation: "next")
         }
         try cluster.apply(.reportGuests([next]))
         #expect(try cluster.lookUp("shop.example.com", .cname).isEmpty != goesOn)
@@ -163,7 +163,8 @@ import Zones
         }
         let scoped = places.map { ScopedAddress($0.address.address) }
         let guest = try #require(
-            cluster.state.guest(numbered: UInt32.random(in: 100...103, using: &random))
+            cluster.state.guest(
+                numbered: VMID(UInt32.random(in: 100...103, using: &random), at: .lone))
         ).guest
         switch Int.random(in: 0..<10, using: &random) {
         case 0...2:

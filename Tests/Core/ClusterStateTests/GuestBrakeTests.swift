@@ -42,7 +42,7 @@ import Zones
     /// Gives guests other addresses while they are stopped, which the brake counts.
     private mutating func readdress(_ vmids: Range<Int>, to network: Int) throws {
         try report(vmids) { guest in
-            let address = InterfaceAddress("10.0.\(network).\(guest.id.vmid + 1)/8")
+            let address = InterfaceAddress("10.0.\(network).\(guest.id.vmid.number + 1)/8")
             guest.runState = .stopped
             guest.interfaces[0].addresses = address.map { [GuestAddress($0, origin: .agent)] } ?? []
         }

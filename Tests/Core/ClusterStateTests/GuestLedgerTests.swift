@@ -16,11 +16,11 @@ import Zones
     }
 
     private func id(_ vmid: UInt32) -> GuestID {
-        GuestID(cluster: StateUnderTest.cluster, vmid: vmid, incarnation: "")
+        GuestID(vmid: VMID(vmid, at: .lone), incarnation: "")
     }
 
     private func pending(_ test: StateUnderTest) -> Set<UInt32> {
-        Set((test.state.ipamLedgers[Self.name]?.pending ?? [:]).keys.map(\.vmid))
+        Set((test.state.ipamLedgers[Self.name]?.pending ?? [:]).keys.map(\.vmid.number))
     }
 
     private func done(

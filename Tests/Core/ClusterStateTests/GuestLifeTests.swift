@@ -34,7 +34,7 @@ import Zones
         incarnation: String = "", change: (inout Guest) -> Void = { _ in }
     ) throws -> GuestReport {
         var guest = Guest(
-            id: GuestID(cluster: cluster, vmid: vmid, incarnation: incarnation), kind: .qemu,
+            id: GuestID(vmid: VMID(vmid, at: .lone), incarnation: incarnation), kind: .qemu,
             node: "pve1")
         guest.name = name
         guest.runState = .running
@@ -62,7 +62,7 @@ import Zones
     }
 
     private func findings(_ vmid: UInt32) -> [Withholding] {
-        state.guests.keys.first { $0.vmid == vmid }
+        state.guests.keys.first { $0.vmid.number == vmid }
             .flatMap { state.publicationStatus(of: $0) }?.findings.map(\.reason) ?? []
     }
 
@@ -254,7 +254,7 @@ import Zones
     @Test mutating func aHostThatIsSilentKeepsItsAddresses() throws {
         let address = try #require(IPAddress("10.0.1.11"))
         try apply(.reportHosts([Host(name: "pve1", addresses: [address])]))
-        #expect(!state.isChange([Host(name: "pve1", addresses: [])]))
+        #expect(!state.isChange([Host(name: "pve1", addresses: [])], at: .lone))
         try apply(.reportHosts([Host(name: "pve1", addresses: [])]))
         #expect(try lookUp("pve1.example.com", .a) == ["10.0.1.11"])
     }

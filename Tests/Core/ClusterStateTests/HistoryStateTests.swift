@@ -12,9 +12,9 @@ import Zones
             user: .init(number: 0, name: "root"), login: .init(number: 1_000, name: "anna"),
             host: "pve2", request: "plan apply")
         let command = Command(.advance, atSeconds: 7, author: author)
-        #expect(try Command(decoding: command.encoded(), cluster: nil) == command)
+        #expect(try Command(decoding: command.encoded()) == command)
         let own = Command(.advance, atSeconds: 7)
-        #expect(try Command(decoding: own.encoded(), cluster: nil).author == nil)
+        #expect(try Command(decoding: own.encoded()).author == nil)
     }
 
     @Test func aChangeReportsWhatStood() throws {
@@ -43,7 +43,7 @@ import Zones
         try lab.apply(.hideGuest(GuestHiding(id, isHidden: false)))
         #expect(try lab.lookUp("web.example.com") == ["10.0.0.2"])
         #expect(throws: ClusterStateError.self) {
-            let foreign = GuestID(cluster: StateUnderTest.cluster, vmid: 7, incarnation: "")
+            let foreign = GuestID(vmid: 7, incarnation: "")
             try lab.apply(.hideGuest(GuestHiding(foreign, isHidden: true)))
         }
     }

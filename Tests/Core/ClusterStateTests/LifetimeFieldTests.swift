@@ -50,7 +50,7 @@ import Testing
         let links = try links()
         for body in [Command.Body.reportGuests([report]), .reportLinks(links)] {
             let command = Command(body, atSeconds: 1)
-            #expect(try Command(decoding: command.encoded(), cluster: lab.state.cluster) == command)
+            #expect(try Command(decoding: command.encoded()) == command)
             try lab.apply(body)
         }
         let digest = lab.state.digest
@@ -59,7 +59,7 @@ import Testing
         #expect(guest.interfaces == report.guest.interfaces)
         #expect(guest.isBooting && guest.stoppedAtSeconds == 1_700_000_000)
         #expect(lab.state.links["pve1"] == links && lab.state.digest == digest)
-        #expect(!lab.state.isChange(report) && !lab.state.isChange(links))
+        #expect(!lab.state.isChange(report) && !lab.state.isChange(links, at: .lone))
     }
 
     @Test func movesAndValidTimesSurviveToo() throws {

@@ -37,7 +37,7 @@ import Testing
         #expect(cluster.state.replicasWithoutMember == [104])
         let again = ClusterUnderTest.member(2, "pve9")
         #expect(try cluster.join(again, voters: 3).refusal == nil)
-        #expect(cluster.state.member(named: "pve2")?.node == again.node)
+        #expect(cluster.state.member(on: "pve2")?.node == again.node)
     }
 
     @Test func aReinstalledHostWaitsForAPerson() throws {
@@ -57,7 +57,7 @@ import Testing
             try cluster.apply(.requestJoin(request), by: 1) == .admitted(replacing: old))
         try cluster.join(ClusterUnderTest.member(4, "pve2"), voters: 4, replacing: old)
         #expect(cluster.state.members[old]?.successor == new)
-        #expect(cluster.state.member(named: "pve2")?.node == new)
+        #expect(cluster.state.member(on: "pve2")?.node == new)
         #expect(cluster.state.pendingJoins.isEmpty && cluster.state.replaceable.isEmpty)
         // A node that was replaced may neither propose nor own guests.
         let late = try cluster.apply(cluster.propose([.pausePublishing(true)], by: 2))
@@ -127,7 +127,7 @@ import Testing
         #expect(cluster.state.members[report.node]?.name == former)
         try cluster.apply(.reportMember(report), by: 2)
         try cluster.restart()
-        #expect(cluster.state.member(named: "renamed")?.node == report.node)
+        #expect(cluster.state.member(on: "renamed")?.node == report.node)
         #expect(Command.Body.reportMember(report).level == 8)
     }
 

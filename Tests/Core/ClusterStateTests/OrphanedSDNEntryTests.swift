@@ -25,7 +25,7 @@ import Testing
         var lab = try StateUnderTest(level: level)
         try lab.add(100..<101)
         let changes = lab.state.sdn.changes(
-            by: try report(lacksDHCP: lacksDHCP), routingDomains: [:])
+            by: try report(lacksDHCP: lacksDHCP), at: .lone, routingDomains: [:])
         for change in changes { try lab.apply(.changeSDN(change)) }
         try lab.restart()
         return lab

@@ -143,7 +143,7 @@ import Testing
                 Command(.found(StateUnderTest.cluster), atSeconds: 1),
                 Command(.reportGuests([report]), atSeconds: 1),
             ])
-        #expect(try Proposal(decoding: proposal.encoded(), cluster: nil) == proposal)
+        #expect(try Proposal(decoding: proposal.encoded()) == proposal)
     }
 
     @Test(arguments: seeds(1...20))
@@ -154,7 +154,7 @@ import Testing
         let proposal = Proposal(
             node: ClusterUnderTest.node(3), incarnation: seed, sequence: 9, lowestOpen: 4,
             commands: commands)
-        #expect(try Proposal(decoding: proposal.encoded(), cluster: nil) == proposal)
+        #expect(try Proposal(decoding: proposal.encoded()) == proposal)
         let encoded = try EncodedCommands(commands)
         #expect(commands.reduce(0) { $0 + $1.encodedOctets } == encoded.octets.count)
     }

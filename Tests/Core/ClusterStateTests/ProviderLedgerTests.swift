@@ -270,9 +270,9 @@ import Zones
         let publishing = SDNPublishing(
             zones: [try StateUnderTest.name("lab.example.com")], hasReverse: true)
         let command = Command(.reportSDN(publishing), atSeconds: 1)
-        #expect(try Command(decoding: command.encoded(), cluster: nil) == command)
+        #expect(try Command(decoding: command.encoded()) == command)
         try test.apply(.reportSDN(publishing))
         try test.restart()
-        #expect(test.state.sdnPublishing == publishing)
+        #expect(test.state.sdn.publishing == publishing)
     }
 }

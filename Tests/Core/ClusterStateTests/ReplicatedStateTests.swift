@@ -136,7 +136,7 @@ import Zones
     func commandsReadBackAsTheyAreWritten(seed: UInt64) throws {
         for command in RandomCommands.list(seed: seed, count: 40) {
             let decoded = try Command(
-                decoding: command.encoded(), cluster: RandomInventory.cluster)
+                decoding: command.encoded())
             #expect(decoded == command)
         }
     }
@@ -177,9 +177,9 @@ import Zones
             }
         }
         #expect(throws: ClusterStateError.unknownCommand) {
-            try Command(decoding: [], cluster: nil)
+            try Command(decoding: [])
         }
-        #expect(throws: ClusterStateError.self) { try Command(decoding: [0xFF], cluster: nil) }
+        #expect(throws: ClusterStateError.self) { try Command(decoding: [0xFF]) }
     }
 
     @Test(arguments: [
@@ -194,6 +194,6 @@ import Zones
         ([0x42, 6, 0x22, 4, 0x0A, 2, 0x2E, 0x2E], .invalidValue(field: "record_writes.done")),
     ])
     func commandsWithoutMeaningAreRefused(bytes: [UInt8], error: ClusterStateError) {
-        #expect(throws: error) { try Command(decoding: bytes, cluster: nil) }
+        #expect(throws: error) { try Command(decoding: bytes) }
     }
 }

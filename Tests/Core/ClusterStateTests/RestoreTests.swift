@@ -27,17 +27,13 @@ import Zones
     private func restore(_ lost: ReplicatedState, into state: inout ReplicatedState) throws {
         for body in commands(restoring: lost) {
             let octets = Command(body, atSeconds: state.clockSeconds).encoded()
-            _ = try state.apply(try Command(decoding: octets, cluster: state.cluster))
+            _ = try state.apply(try Command(decoding: octets))
             let copy = try ReplicatedState(snapshot: state.snapshot())
             #expect(copy.digest == state.digest && copy.zones.zones == state.zones.zones)
         }
     }
 
     private func see(_ report: GuestReport, in state: inout ReplicatedState) throws {
-        var report = report
-        let id = report.guest.id
-        report.guest.id = GuestID(
-            cluster: Self.successor, vmid: id.vmid, incarnation: id.incarnation)
         _ = try state.apply(Command(.reportGuests([report]), atSeconds: state.clockSeconds))
     }
 
@@ -71,7 +67,7 @@ import Zones
         #expect(state.claim(of: .token("new"), in: pool)?.address == IPAddress("10.0.0.5"))
         // One comes back with another identity, and a new one takes the name of another.
         var back = reports[2]
-        back.guest.id = GuestID(cluster: Self.successor, vmid: 103, incarnation: "restored")
+        back.guest.id = GuestID(vmid: 103, incarnation: "restored")
         try see(back, in: &state)
         try see(try lost.report(200, "g2", "10.0.0.20"), in: &state)
         #expect(

@@ -75,7 +75,9 @@ import Zones
     private static func withoutExpired(_ state: ReplicatedState) -> ReplicatedState {
         var state = state
         for (id, entry) in state.guests {
-            state.guests[id]?.history.expire(for: entry.guest, atSeconds: state.clockSeconds)
+            state.guests[id]?.history.expire(
+                for: entry.guest, keepsNames: !entry.dormantNames.isEmpty,
+                atSeconds: state.clockSeconds)
         }
         return state
     }

@@ -23,7 +23,7 @@ import Zones
     /// missing for all later entries. Others start from a snapshot once, and keep running.
     @Test(arguments: seeds(allSeeds))
     func aSnapshotLosesNothing(seed: UInt64) throws {
-        let log = try RandomLog(seed: seed)
+        let log = try seed % 8 == 1 ? RandomLog.withSites(seed: seed) : RandomLog(seed: seed)
         var check = Comparison(seed: seed)
         var restarting = try ReplicatedState(snapshot: log.start.snapshot())
         var running: [ReplicatedState] = []

@@ -62,7 +62,7 @@ struct StateUnderTest {
         change: (inout Guest) -> Void = { _ in }
     ) throws -> GuestReport {
         var guest = Guest(
-            id: GuestID(cluster: Self.cluster, vmid: UInt32(vmid), incarnation: ""), kind: .qemu,
+            id: GuestID(vmid: VMID(UInt32(vmid), at: .lone), incarnation: ""), kind: .qemu,
             node: "pve1")
         guest.name = name ?? "web\(vmid)"
         guest.runState = .running
@@ -85,14 +85,14 @@ struct StateUnderTest {
 
     /// Removes these guests at once: the grace time is over.
     mutating func destroy(_ vmids: Range<Int>) throws {
-        let gone = state.guests.keys.filter { vmids.contains(Int($0.vmid)) }.sorted()
+        let gone = state.guests.keys.filter { vmids.contains(Int($0.vmid.number)) }.sorted()
         try apply(.reportGone(gone))
         try apply(.advance, after: 0)
     }
 
     /// The guest agents of these guests report no address any more, which the brake counts.
     mutating func blank(_ vmids: Range<Int>) throws {
-        let known = vmids.filter { state.guest(numbered: UInt32($0)) != nil }
+        let known = vmids.filter { state.guest(numbered: VMID(UInt32($0), at: .lone)) != nil }
         try apply(
             .reportGuests(try known.map { try report($0) { $0.interfaces[0].addresses = [] } }))
     }
@@ -111,7 +111,7 @@ struct StateUnderTest {
     }
 
     func findings(_ vmid: Int) -> [Withholding] {
-        state.guests.keys.first { $0.vmid == UInt32(vmid) }
+        state.guests.keys.first { $0.vmid.number == UInt32(vmid) }
             .flatMap { state.publicationStatus(of: $0) }?.findings.map(\.reason) ?? []
     }
 }

@@ -43,7 +43,7 @@ import Testing
 
     private mutating func commit(_ bytes: [UInt8], nowTicks: UInt64) throws -> [Submissions.Action]
     {
-        let proposal = try Proposal(decoding: bytes, cluster: cluster.state.cluster)
+        let proposal = try Proposal(decoding: bytes)
         return submissions.applied(try cluster.apply(proposal), nowTicks: nowTicks)
     }
 
@@ -51,7 +51,7 @@ import Testing
         let first = proposals(
             submissions.submit(try claim("a"), ticket: 7, nowTicks: 0))
         #expect(first.count == 1)
-        #expect(try Proposal(decoding: first[0], cluster: nil).encoded() == first[0])
+        #expect(try Proposal(decoding: first[0]).encoded() == first[0])
         #expect(submissions.tick(nowTicks: 9).isEmpty)
         let second = proposals(submissions.tick(nowTicks: 10))
         #expect(second == first)
@@ -73,7 +73,7 @@ import Testing
         let bytes = proposals(submissions.submit(try claim("a"), ticket: 7, nowTicks: 0))[0]
         // Applied before this process could see it, as after a snapshot.
         let first = try cluster.apply(
-            Proposal(decoding: bytes, cluster: cluster.state.cluster))
+            Proposal(decoding: bytes))
         let resolved = resolutions(try commit(bytes, nowTicks: 1))
         #expect(resolved == [7: .applied(index: first.index, outcomes: first.outcomes)])
     }
@@ -133,7 +133,7 @@ import Testing
         var stale = Submissions(node: ClusterUnderTest.node(1), incarnation: 0)
         let bytes = proposals(stale.submit(try claim("a"), ticket: 1, nowTicks: 0))[0]
         let applied = try cluster.apply(
-            Proposal(decoding: bytes, cluster: cluster.state.cluster))
+            Proposal(decoding: bytes))
         #expect(
             stale.applied(applied, nowTicks: 1)
                 == [.resolve(ticket: 1, .refused(.staleIncarnation))])
@@ -169,7 +169,7 @@ import Testing
             let bytes = network.remove(at: random.number(in: 0...network.count - 1))
             if random.number(in: 0...9) == 0 { network.append(bytes) }
             let applied = try cluster.apply(
-                Proposal(decoding: bytes, cluster: cluster.state.cluster))
+                Proposal(decoding: bytes))
             for step in applied.steps {
                 if case .claim(let request) = step.command.body,
                     case .token(let token) = request.key, let ticket = UInt64(token.dropFirst())

@@ -17,7 +17,7 @@ import Testing
         _ vmid: UInt32, mac: String = "bc:24:11:00:00:01", tag: Int? = nil, live: Int? = nil,
         address: String? = nil, isRunning: Bool = true
     ) -> GuestReport {
-        let id = GuestID(cluster: cluster, vmid: vmid, incarnation: "")
+        let id = GuestID(vmid: VMID(vmid, at: .lone), incarnation: "")
         var guest = Guest(id: id, kind: .lxc, node: "pve1")
         guest.runState = isRunning ? .running : .stopped
         var interface = GuestInterface(key: "net0")
@@ -45,10 +45,10 @@ import Testing
 
     @Test func placesAndLinksAreInASnapshot() throws {
         var state = try Self.state([Self.guest(100, tag: 5, live: 5)])
-        #expect(state.isChange(Self.links))
+        #expect(state.isChange(Self.links, at: .lone))
         let before = state.digest
         _ = try state.apply(Command(.reportLinks(Self.links), atSeconds: 3))
-        #expect(!state.isChange(Self.links) && state.digest != before)
+        #expect(!state.isChange(Self.links, at: .lone) && state.digest != before)
         let restored = try ReplicatedState(snapshot: state.snapshot())
         #expect(restored.digest == state.digest && restored.links == ["pve1": Self.links])
         #expect(restored.guests == state.guests)

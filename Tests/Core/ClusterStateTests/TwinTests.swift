@@ -23,7 +23,7 @@ import Zones
     }
 
     private func id(_ vmid: UInt32) throws -> GuestID {
-        try #require(test.state.guests.keys.first { $0.vmid == vmid })
+        try #require(test.state.guests.keys.first { $0.vmid.number == vmid })
     }
 
     /// A stopped predecessor has the name and the address of the guest that runs.

@@ -14,7 +14,7 @@ import Testing
                 domain: domain, networks: ["10.0.0.0/8", "2001:db8::/32"].compactMap { CIDR($0) })
         ]
         guest = Guest(
-            id: GuestID(cluster: ClusterID(high: 0, low: 1), vmid: 107, incarnation: ""),
+            id: GuestID(vmid: 107, incarnation: ""),
             kind: .qemu, node: "pve1")
         guest.name = "web1"
         guest.runState = .running

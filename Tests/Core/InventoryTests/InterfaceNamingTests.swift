@@ -5,7 +5,7 @@ import Testing
 @Suite struct InterfaceNamingTests {
     private var policy = NamingPolicy()
     private var guest = Guest(
-        id: GuestID(cluster: ClusterID(high: 0, low: 1), vmid: 107, incarnation: ""), kind: .qemu,
+        id: GuestID(vmid: 107, incarnation: ""), kind: .qemu,
         node: "pve1")
 
     init() throws {

@@ -25,7 +25,7 @@ import Testing
         self.policy = policy
 
         guest = Guest(
-            id: GuestID(cluster: ClusterID(high: 0, low: 1), vmid: 103, incarnation: ""),
+            id: GuestID(vmid: 103, incarnation: ""),
             kind: .qemu, node: "pve1")
         guest.name = "web1"
         guest.runState = .running

@@ -1,3 +1,4 @@
+import Inventory
 import Problems
 import Testing
 

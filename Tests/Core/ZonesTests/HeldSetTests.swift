@@ -22,7 +22,7 @@ import Zones
 
     private func guest(_ number: Int) -> GuestID {
         GuestID(
-            cluster: ClusterID(high: 1, low: 1), vmid: UInt32(number), incarnation: "")
+            vmid: VMID(UInt32(number), at: .lone), incarnation: "")
     }
 
     private func claim(_ label: String, _ address: Int) throws -> StampedClaim {

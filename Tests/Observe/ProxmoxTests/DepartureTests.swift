@@ -177,7 +177,7 @@ import Testing
         var cluster = try SimulatedCluster()
         var known: [GuestID: GuestPlace] = [:]
         for vmid in UInt32(100)..<300 {
-            let id = GuestID(cluster: FakeCluster.id, vmid: vmid, incarnation: "")
+            let id = GuestID(vmid: VMID(vmid, at: .lone), incarnation: "")
             known[id] = GuestPlace(vmid: vmid, kind: .qemu, node: "pve1")
             cluster.fail("/nodes/pve1/qemu/\(vmid)/config?current=1", Self.missing())
         }
@@ -191,7 +191,7 @@ import Testing
         var cluster = try SimulatedCluster()
         var known: [GuestID: GuestPlace] = [:]
         for vmid in UInt32(100)..<200 {
-            let id = GuestID(cluster: FakeCluster.id, vmid: vmid, incarnation: "")
+            let id = GuestID(vmid: VMID(vmid, at: .lone), incarnation: "")
             known[id] = GuestPlace(vmid: vmid, kind: .qemu, node: "pve1")
             let path = "/nodes/pve1/qemu/\(vmid)/config?current=1"
             try cluster.answer(path, #"{"digest": "1"}"#)

@@ -60,7 +60,7 @@ enum FakeCluster {
         // Long enough for a busy machine.
         settings.cycleTimeout = .seconds(600)
         adjust(&settings)
-        return try ProxmoxSource(settings: settings, cluster: id)
+        return try ProxmoxSource(settings: settings, site: .lone)
     }
 }
 

@@ -11,7 +11,7 @@ import Testing
     private static let list = VM.list(
         VM.item(), VM.item(node: "pve2", vmid: 200), VM.item(node: "pve4", vmid: 400)
     )
-    private static let other = GuestID(cluster: FakeCluster.id, vmid: 200, incarnation: "bbbb")
+    private static let other = GuestID(vmid: 200, incarnation: "bbbb")
 
     @Test func onlyTheGuestsOfANodeAreAskedAndReported() throws {
         var cluster = try VM.cluster()
@@ -52,6 +52,17 @@ import Testing
         let (collection, read) = try cluster.poll(moved, in: scope)
         #expect(cluster.asked == [] && collection.reports == [] && read == 1)
         #expect(try cluster.poll(Self.list, in: scope).collection.reports.count == 1)
+    }
+
+    @Test func aGuestOfAnotherSiteIsNotLookedFor() throws {
+        var cluster = try VM.cluster()
+        let path = "/nodes/pve1/qemu/300/config?current=1"
+        cluster.fail(path, .missing(call: path, message: "does not exist"))
+        let id = GuestID(vmid: try #require(VMID("lab:300")), incarnation: "")
+        let place = GuestPlace(vmid: 300, kind: .qemu, node: "pve1")
+        let collection = try cluster.collect(
+            .full, in: .only(["pve1"]), list: Self.list, known: [id: place])
+        #expect(collection.gone == [] && !cluster.asked.contains(path))
     }
 
     @Test func whoIsMissingElsewhereIsForOthersToProve() throws {

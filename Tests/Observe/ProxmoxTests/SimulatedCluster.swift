@@ -23,7 +23,7 @@ struct SimulatedCluster {
         let token = try #require(APIToken(id: "pipam@pve!test", secret: "s3cret"))
         var settings = ProxmoxSettings(baseURLs: ["https://pve1:8006"], token: token)
         adjust(&settings)
-        collector = Collector(settings: settings, cluster: FakeCluster.id)
+        collector = Collector(settings: settings, site: .lone)
         answers["/cluster/sdn/vnets?running=1"] = .success(.array([]))
         answers["/cluster/sdn/zones?running=1"] = .success(.array([]))
         try answer("/access/permissions", fixture: "access_permissions_pveauditor_token")
@@ -170,6 +170,6 @@ enum VM {
         return cluster
     }
 
-    static let id = GuestID(cluster: FakeCluster.id, vmid: 100, incarnation: "aaaa")
+    static let id = GuestID(vmid: 100, incarnation: "aaaa")
     static let place = GuestPlace(vmid: 100, kind: .qemu, node: "pve1")
 }

@@ -253,7 +253,7 @@ extension TrapTests {
 
     @Test func trap32ANumberUsedAgainIsAnotherGuest() throws {
         var cluster = try VM.cluster()
-        let earlier = GuestID(cluster: FakeCluster.id, vmid: 100, incarnation: "bbbb")
+        let earlier = GuestID(vmid: 100, incarnation: "bbbb")
         let known = [earlier: VM.place]
         let collection = try cluster.collect(
             .full, list: VM.list(VM.item()), known: known)

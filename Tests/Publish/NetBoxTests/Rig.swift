@@ -63,7 +63,7 @@ struct Rig {
     // MARK: Guests
 
     func id(_ vmid: Int) -> GuestID {
-        GuestID(cluster: cluster, vmid: UInt32(vmid), incarnation: "i\(vmid)")
+        GuestID(vmid: VMID(UInt32(vmid), at: .lone), incarnation: "i\(vmid)")
     }
 
     func address(_ host: Int) -> String { "10.\(network >> 8).\(network & 255).\(host)" }
@@ -125,7 +125,7 @@ struct Rig {
     ) async throws -> IPAMPlan<[NetBoxOperation]> {
         var request = IPAMPlanRequest(purpose, guests: guests, only: only.map { Set($0.map(id)) })
         request.leftOut = leftOut
-        request.unsettled = unsettled
+        request.unsettled = Set(unsettled.map { VMID($0, at: .lone) })
         return try await provider.plan(request)
     }
 

@@ -156,7 +156,7 @@ import Testing
         try await rig.run()
         let found = rig.guests.removeValue(forKey: rig.id(101))
         let former = try #require(found)
-        let id = GuestID(cluster: rig.settings.cluster, vmid: 101, incarnation: "new")
+        let id = GuestID(vmid: 101, incarnation: "new")
         var guest = IPAMGuest(id: id, kind: .lxc, name: former.name, runState: .running)
         guest.interfaces = former.interfaces
         guest.primary = former.primary

@@ -59,7 +59,7 @@ struct Rig {
     // MARK: Guests
 
     func id(_ vmid: Int) -> GuestID {
-        GuestID(cluster: cluster, vmid: UInt32(vmid), incarnation: "i\(vmid)")
+        GuestID(vmid: VMID(UInt32(vmid), at: .lone), incarnation: "i\(vmid)")
     }
 
     func address(_ host: Int) -> String { "10.\(network >> 8).\(network & 255).\(host)" }

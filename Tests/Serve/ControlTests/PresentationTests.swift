@@ -1,3 +1,4 @@
+import Inventory
 import Testing
 import control_fixture
 
@@ -42,7 +43,7 @@ import control_fixture
     }
 
     @Test func aGuestReportsOnEachNameAndAddress() async throws {
-        let text = try await service.guest(101).text
+        let text = try await service.guest(.init(101)).text
         #expect(
             text == """
                 qemu guest 101, named web1, calls itself web1, running on pve1, pool infra, \

@@ -1,6 +1,8 @@
+import Control
 import ControlServing
 import Foundation
 import HTTPClient
+import Inventory
 import JSON
 import TestServers
 import Testing
@@ -76,7 +78,7 @@ import control_fixture
     @Test func tablesAreThoseOfTheAnswers() async throws {
         try await RunningServer.with { server in
             let result = try await pipamctl("guest show 101", at: server.settings.socketPath)
-            let guest = try await server.service.guest(101)
+            let guest = try await server.service.guest(.init(101))
             #expect(result.output == guest.text)
         }
     }

@@ -1,4 +1,5 @@
 import HTTPClient
+import Inventory
 import JSON
 import Testing
 import control_fixture
@@ -223,7 +224,8 @@ import control_fixture
             try await expect(client.answer(to: StatusAPI.status()), service.status())
             try await expect(
                 client.answer(to: GuestAPI.list(.init())), service.guests(GuestQuery()))
-            try await expect(client.answer(to: GuestAPI.show(101)), service.guest(101))
+            try await expect(
+                client.answer(to: GuestAPI.show(.init(101))), service.guest(.init(101)))
             try await expect(client.answer(to: ZoneAPI.list()), service.zones())
             try await expect(client.answer(to: ZoneAPI.show("EXAMPLE.com")), service.zone(zone))
             try await expect(client.answer(to: ZoneAPI.file("example.com")), service.zoneFile(zone))
@@ -251,7 +253,7 @@ import control_fixture
         try await RunningServer.with { server in
             await #expect(
                 throws: ControlError.notFound("there is no guest 7", remedy: "see GET /v1/guests")
-            ) { try await server.client.answer(to: GuestAPI.show(7)) }
+            ) { try await server.client.answer(to: GuestAPI.show(.init(7))) }
             await #expect(
                 throws: ControlError.conflict(
                     "busy.example. is being written", remedy: "try again")

@@ -1,3 +1,4 @@
+import Inventory
 import TerminalText
 import Testing
 import control_fixture
@@ -53,7 +54,8 @@ import control_fixture
         let addresses = (1...3).map { "2001:db8:1234:5678:9abc:def0:1234:567\($0)" }
         let interfaces = (100..<300).map { vmid in
             TopologyAnswer.Interface(
-                vmid: vmid, name: name, status: "running", key: "net0", bridge: "vmbr0",
+                vmid: VMID(vmid, at: .lone), name: name, status: "running", key: "net0",
+                bridge: "vmbr0",
                 addresses: addresses, drift: "somewhere else")
         }
         let host = TopologyAnswer.Host(
@@ -93,7 +95,8 @@ import control_fixture
         let interfaces = [(100, 30, true), (101, 40, false), (102, nil, false)].map {
             vmid, vlan, hasUplink in
             var interface = TopologyAnswer.Interface(
-                vmid: UInt32(vmid), name: "g", status: "running", key: "net0", bridge: "vmbr0",
+                vmid: VMID(UInt32(vmid), at: .lone), name: "g", status: "running", key: "net0",
+                bridge: "vmbr0",
                 vlan: vlan)
             interface.hasUplink = hasUplink
             return interface

@@ -24,7 +24,7 @@ struct SampleCluster {
         _ vmid: UInt32, _ name: String, _ addresses: [String]
     ) throws -> GuestReport {
         var guest = Guest(
-            id: GuestID(cluster: id, vmid: vmid, incarnation: ""), kind: .qemu, node: "pve1")
+            id: GuestID(vmid: VMID(vmid, at: .lone), incarnation: ""), kind: .qemu, node: "pve1")
         guest.name = name
         guest.runState = .running
         var interface = GuestInterface(key: "net0")

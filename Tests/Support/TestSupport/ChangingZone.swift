@@ -43,7 +43,7 @@ package struct ChangingZone: Sendable {
     /// Gives a guest a name and an address, both made of numbers, or takes them away.
     package mutating func set(_ guest: Int, label: String? = nil, address: Int?) {
         let id = GuestID(
-            cluster: ClusterID(high: 1, low: 1), vmid: UInt32(guest), incarnation: "")
+            vmid: VMID(UInt32(guest), at: .lone), incarnation: "")
         guard let address else { return zones.setClaims([], of: id) }
         guard let name = DomainName("\(label ?? "host\(guest)").example.com") else {
             preconditionFailure("\(label ?? "") is not a label")

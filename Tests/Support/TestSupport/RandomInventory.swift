@@ -30,7 +30,7 @@ package struct RandomInventory {
     /// One of 30 guests; some numbers are used again by another guest.
     package mutating func id() -> GuestID {
         GuestID(
-            cluster: Self.cluster, vmid: UInt32(number(in: 100...129)),
+            vmid: VMID(UInt32(number(in: 100...129)), at: .lone),
             incarnation: oneIn(12) ? "second" : "")
     }
 
@@ -92,7 +92,7 @@ package struct RandomInventory {
     private mutating func interface(_ number: Int, of id: GuestID) -> GuestInterface {
         var interface = GuestInterface(key: "net\(number)")
         interface.mac =
-            oneIn(10) ? MACAddress(bits: 5) : MACAddress(bits: UInt64(id.vmid) << 8 + 1)
+            oneIn(10) ? MACAddress(bits: 5) : MACAddress(bits: UInt64(id.vmid.number) << 8 + 1)
         interface.bridge = oneIn(10) ? nil : "vmbr0"
         interface.vlan = oneIn(2) ? VLANID(5) : nil
         interface.routingDomain = oneIn(8) ? RoutingDomain("blue") ?? .global : .global

@@ -1,10 +1,11 @@
 package import Control
+import Inventory
 
 extension FakeService {
     package func setGuest(_ request: GuestSetRequest) async throws(ControlError)
         -> EditAnswer
     {
-        _ = try await guest(request.vmid)
+        _ = try await guest(.init(request.id))
         return edit(
             "guest \(request.vmid)", to: [request.name].compactMap(\.self) + request.aliases,
             request.dryRun
@@ -14,7 +15,7 @@ extension FakeService {
     package func unsetGuest(_ request: GuestUnsetRequest) async throws(ControlError)
         -> EditAnswer
     {
-        _ = try await guest(request.vmid)
+        _ = try await guest(.init(request.id))
         return edit("guest \(request.vmid)", to: [], request.dryRun)
     }
 

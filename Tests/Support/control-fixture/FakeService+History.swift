@@ -1,4 +1,5 @@
 package import Control
+import Inventory
 
 extension FakeService {
     package func history(_ query: HistoryQuery) async throws(ControlError) -> HistoryAnswer {
@@ -48,16 +49,16 @@ extension FakeService {
     package func hideGuest(_ request: GuestHideRequest) async throws(ControlError)
         -> GuestHideAnswer
     {
-        _ = try await guest(request.vmid)
+        _ = try await guest(.init(request.id))
         return GuestHideAnswer(
-            index: 42, vmid: request.vmid, isHidden: true, names: ["web1.example.com."])
+            index: 42, vmid: request.id, isHidden: true, names: ["web1.example.com."])
     }
 
     package func unhideGuest(_ request: GuestHideRequest) async throws(ControlError)
         -> GuestHideAnswer
     {
-        _ = try await guest(request.vmid)
+        _ = try await guest(.init(request.id))
         return GuestHideAnswer(
-            index: 42, vmid: request.vmid, isHidden: false, names: ["web1.example.com."])
+            index: 42, vmid: request.id, isHidden: false, names: ["web1.example.com."])
     }
 }

@@ -1,4 +1,5 @@
 package import Control
+import Inventory
 
 /// Networks, the search, and what the page and other programs ask for.
 extension FakeService {

@@ -1,4 +1,5 @@
 package import Control
+import Inventory
 
 /// One zone, whose static records never change.
 extension FakeService {

@@ -1,5 +1,6 @@
 package import ControlServing
 package import Control
+import Inventory
 package import Synchronization
 
 /// An agent with one guest, one zone and one provider, which carries out every request at once.
@@ -98,9 +99,9 @@ package final class FakeService: ControlHost {
             })
     }
 
-    package func guest(_ vmid: UInt32) async throws(ControlError) -> GuestAnswer {
-        guard vmid == 101 else {
-            throw .notFound("there is no guest \(vmid)", remedy: "see GET /v1/guests")
+    package func guest(_ request: GuestLookup) async throws(ControlError) -> GuestAnswer {
+        guard request.vmid == 101 else {
+            throw .notFound("there is no guest \(request.vmid)", remedy: "see GET /v1/guests")
         }
         return SampleGuest.web1(time: time)
     }

@@ -1,4 +1,5 @@
 package import Control
+import Inventory
 
 /// A guest of which one name and one address are published, and one of each is not.
 enum SampleGuest {

@@ -15,7 +15,7 @@ package struct TagChoice: Sendable {
 
 extension TagChoice {
     /// Chooses among the addresses that an IPAM server would show, in the order of the NICs.
-    package init(for vmid: UInt32, in state: ReplicatedState, filter: GuestFilter) {
+    package init(for vmid: VMID, in state: ReplicatedState, filter: GuestFilter) {
         guard let entry = state.guest(numbered: vmid), entry.goneAtSeconds == nil else {
             self.init(reason: "pipam has not read the guest yet")
             return

@@ -116,11 +116,12 @@ package actor TagWatch {
     private func choose(for vmids: [UInt32]) async {
         guard isOn else { return }
         choices = await stateStore.read {
-            [choices, filter = configuration.addressTagFilter] state in
+            [choices, filter = configuration.addressTagFilter, site = stateStore.site] state in
             var all = state.index == choices.index ? choices.all : [:]
-            for vmid in vmids where all[vmid] == nil {
-                all[vmid] = TagChoice(for: vmid, in: state, filter: filter)
-                all[vmid]?.label = state.guest(numbered: vmid)?.guest.label
+            for number in vmids where all[number] == nil {
+                let vmid = VMID(number, at: site)
+                all[number] = TagChoice(for: vmid, in: state, filter: filter)
+                all[number]?.label = state.guest(numbered: vmid)?.guest.label
             }
             return (state.index, all)
         }
@@ -188,9 +189,10 @@ package actor TagWatch {
     }
 
     private func problems(of guest: HostGuest, wanted: Set<AddressTag>) -> [Problem] {
-        let name = choices.all[guest.vmid]?.label ?? "guest \(guest.vmid)"
+        let vmid = VMID(guest.vmid, at: stateStore.site)
+        let name = choices.all[guest.vmid]?.label ?? "guest \(vmid)"
         if ledger[guest.vmid].isStopped, !wanted.isEmpty {
-            return [.addressTagRemoved(from: guest.vmid, label: name, tags: wanted.texts)]
+            return [.addressTagRemoved(from: vmid, label: name, tags: wanted.texts)]
         }
         guard let last = attempts[guest.vmid], last.failures > 1,
             case .failed(let reason) = last.reply

@@ -1,6 +1,6 @@
 package import ClusterState
 package import Control
-import Inventory
+package import Inventory
 
 /// A copy of the membership data in the replicated state, for cluster status and member changes.
 package struct ClusterFacts: Sendable {
@@ -14,8 +14,8 @@ package struct ClusterFacts: Sendable {
     package let list: [Member]
     /// The members by node id.
     package let members: [NodeID: Member]
-    /// The names of Proxmox's hosts.
-    package let hosts: Set<String>
+    /// Proxmox's hosts.
+    package let hosts: Set<HostID>
     package let pendingJoins: [PendingJoin]
     /// A change of settings that waits for the operator's approval.
     package let heldSettings: PendingSettings?
@@ -27,7 +27,7 @@ package struct ClusterFacts: Sendable {
         isPaused = state.isPaused
         list = state.memberList
         members = state.members
-        hosts = Set(state.hosts.map(\.name))
+        hosts = Set(state.hosts.map(\.id))
         pendingJoins = state.pendingJoins.values.sorted { $0.request.node < $1.request.node }
         heldSettings = state.pendingSettings
     }

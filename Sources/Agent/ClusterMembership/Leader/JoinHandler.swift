@@ -18,7 +18,8 @@ struct JoinHandler: Sendable {
 
     /// Decides about one request. Call it only on the leader.
     func answer(_ candidate: JoinCandidate) async -> JoinReply {
-        guard let request = candidate.request else {
+        // A certificate of this cluster's CA is one of home, where the leader is.
+        guard let request = candidate.request(at: stateStore.site) else {
             return JoinReply(state: .refused, reason: "the request to join is invalid")
         }
         if let member = await stateStore.read({ $0.members[request.node] }) {
@@ -33,7 +34,9 @@ struct JoinHandler: Sendable {
             }
             return JoinReply(state: .member, contacts: await contacts())
         }
-        let hosts = await stateStore.read { $0.guests.isEmpty ? [] : $0.hosts }
+        let hosts = await stateStore.read {
+            $0.guests.isEmpty ? [] : $0.hosts(at: request.host.site)
+        }
         if let foreignHost = candidate.installation?.foreignHost(among: hosts) {
             return JoinReply(
                 state: .refused,
@@ -68,8 +71,8 @@ struct JoinHandler: Sendable {
 
     /// Whether the member of this name is what the host was before `pipam reset`, and no longer
     /// runs. Then nobody has to confirm the replacement.
-    private func replacesItself(_ candidate: JoinCandidate) async -> Bool {
-        guard let holder = await stateStore.read({ $0.member(named: candidate.name) }),
+    private func replacesItself(_ candidate: JoinCandidate, on host: HostID) async -> Bool {
+        guard let holder = await stateStore.read({ $0.member(on: host) }),
             holder.node == candidate.predecessor, holder.node != runtime.identity.node,
             let connected = await runtime.current?.network.reachable()
         else { return false }
@@ -90,7 +93,8 @@ struct JoinHandler: Sendable {
     ) async throws -> JoinReply {
         let now = WallClock.nowSeconds()
         let permit: [Command.Body] =
-            await replacesItself(candidate) ? [.allowReplacement(name: request.name)] : []
+            await replacesItself(candidate, on: request.host)
+            ? [.allowReplacement(name: request.name)] : []
         let receipt = try await stateStore.submit(permit + [.requestJoin(request)], atSeconds: now)
         switch receipt.outcomes.last {
         case .admitted(let replaced):
@@ -110,7 +114,8 @@ struct JoinHandler: Sendable {
         _ request: ClusterState.JoinRequest, _ candidate: JoinCandidate, replacing replaced: NodeID?
     ) async throws -> JoinReply {
         let member = Member(
-            node: request.node, replica: candidate.replica, name: request.name, kind: request.kind,
+            node: request.node, replica: candidate.replica, name: request.host.name,
+            site: request.host.site, kind: request.kind,
             addresses: request.addresses, version: request.version, level: request.level)
         guard let id = ReplicaID(candidate.replica) else {
             return JoinReply(state: .refused, reason: "replica 0 is nobody")

@@ -148,7 +148,10 @@ struct LeaderTasks: Sendable {
 
     /// Lets the NS records follow the members, also while nobody reads the hosts from Proxmox.
     private func updateNameServers(under term: UInt64) async throws(StateStoreError) {
-        let hosts = await stateStore.read { $0.isChange($0.hosts) ? $0.hosts : [] }
+        let hosts = await stateStore.read { state in
+            let hosts = state.hosts(at: state.sites.home)
+            return state.isChange(hosts, at: state.sites.home) ? hosts : []
+        }
         guard !hosts.isEmpty else { return }
         // Without addresses, a host keeps those of the latest report.
         try await stateStore.propose(
@@ -169,7 +172,8 @@ struct LeaderTasks: Sendable {
         report(members.compactMapValues { $0.successor == nil ? silent[$0.replica] : nil })
         // The engine knows the last change of members before the state does.
         guard Set(voting) == Set(status.configuration.voters.map(\.number)) else { return false }
-        let seats = members.values.map { member in
+        // Another site may be off for weeks, so its members never vote.
+        let seats = members.values.filter { $0.host.site == stateStore.site }.map { member in
             MembershipPlan.Seat(
                 replica: member.replica, isVoter: member.isVoter,
                 isWitness: member.kind == .witness, silence: silent[member.replica],

@@ -116,12 +116,13 @@ package struct JoinCandidate: Codable, Hashable, Sendable {
     var predecessor: NodeID?
 
     /// The request in the replicated state's form; `nil` if a field is invalid.
-    var request: ClusterState.JoinRequest? {
+    func request(at site: SiteID) -> ClusterState.JoinRequest? {
         guard let node = NodeID(node), replica != 0, !name.isEmpty, !addresses.isEmpty else {
             return nil
         }
         return ClusterState.JoinRequest(
-            node: node, name: name, kind: isWitness ? .witness : .full, addresses: addresses,
+            node: node, name: name, site: site, kind: isWitness ? .witness : .full,
+            addresses: addresses,
             version: version, level: level)
     }
 }

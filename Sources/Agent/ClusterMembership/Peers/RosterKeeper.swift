@@ -2,6 +2,7 @@ import ClusterState
 import ConfigurationFiles
 import Consensus
 import GuardedFiles
+import Inventory
 import Logging
 import NodeEnrolment
 import StateStorage
@@ -78,7 +79,7 @@ final class RosterKeeper: Sendable {
         roster.withLock { roster in
             roster.members = members.map {
                 .init(
-                    node: $0.node, name: $0.name, addresses: $0.addresses, isVoter: $0.isVoter,
+                    node: $0.node, name: $0.host.name, addresses: $0.addresses, isVoter: $0.isVoter,
                     isWitness: $0.kind == .witness)
             }
             roster.former = former

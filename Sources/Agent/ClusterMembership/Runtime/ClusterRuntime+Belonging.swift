@@ -1,5 +1,6 @@
 import ClusterState
 import ConfigurationFiles
+import Inventory
 import Logging
 import NodeEnrolment
 import OpenSSL
@@ -203,8 +204,8 @@ extension ClusterRuntime {
         let sealingKey = sealingKey?.publicKey ?? []
         // Voters also report their time: the leader cannot advance the state's time alone.
         let now = WallClock.nowSeconds()
-        let (isOldLog, isUnlisted) = await stateStore.read {
-            ($0.isOldLog, $0.member(named: member.name) == nil)
+        let (isOldLog, isUnlisted) = await stateStore.read { [host] in
+            ($0.isOldLog, $0.member(on: host) == nil)
         }
         let isUninstalled = isBeingUninstalled && !isOldLog
         let isRenamed = isUnlisted && !isOldLog
@@ -227,7 +228,7 @@ extension ClusterRuntime {
             node: node, version: member.version, level: member.level, addresses: member.addresses,
             sealingKey: sealingKey)
         report.isUninstalled = isUninstalled
-        if isRenamed { report.name = member.name }
+        if isRenamed { report.name = host.name }
         // The next round tries again.
         try? await stateStore.propose([.reportMember(report)], atSeconds: WallClock.nowSeconds())
     }

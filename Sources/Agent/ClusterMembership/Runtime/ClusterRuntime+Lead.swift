@@ -1,5 +1,6 @@
 import ClusterState
 import Consensus
+import Inventory
 import Logging
 import NodeEnrolment
 import StateStorage
@@ -37,33 +38,31 @@ extension ClusterRuntime {
         }
     }
 
-    /// Which guests this node reads and reports.
+    /// Which guests of its site this node reads and reports.
     package func watchAssignment() async -> WatchAssignment {
         let isLeader = await stateStore.lead.isOurs
         let silent = silentMembers.filter { $0.value >= Self.silence }
-        let own = identity.node
+        let (own, host) = (identity.node, host)
         let (others, absent) = await stateStore.read { state in
             let members = state.members.values.filter {
                 $0.kind == .full && $0.successor == nil && $0.node != own
+                    && $0.host.site == host.site
             }
             return (
-                Set(members.map(\.name)),
-                Set(members.filter { silent[$0.node] != nil }.map(\.name))
+                Set(members.map(\.host.name)),
+                Set(members.filter { silent[$0.node] != nil }.map(\.host.name))
             )
         }
         return WatchAssignment(
-            node: nodeName, others: others, silent: absent,
+            node: host.name, others: others, silent: absent,
             isLeader: isLeader)
     }
 
-    /// Tells a member that the list of guests was read, so that it need not read it itself.
+    /// Tells a member at this site that the list of guests was read, so that it need not read it.
     package func send(_ notice: ListNotice, to name: String) async {
-        let member = await stateStore.read { state in
-            state.members.values.first {
-                $0.name == name && $0.kind == .full && $0.successor == nil
-            }
-        }
-        guard let member else { return }
+        let host = HostID(name, at: stateStore.site)
+        guard let member = await stateStore.read({ $0.member(on: host) }), member.kind == .full
+        else { return }
         _ = await answer(of: member, to: PeerRequest.list(notice).octets)
     }
 }

@@ -172,8 +172,13 @@ package final class ClusterRuntime: Sendable {
         secretTask()?.openCopies(in: state)
     }
 
-    /// This host's name among the nodes.
-    package var nodeName: String { configuration.cluster.node ?? LocalHost.name() }
+    /// This node's host.
+    package var host: HostID {
+        HostID(configuration.cluster.node ?? LocalHost.name(), at: stateStore.site)
+    }
+
+    /// This host's name among the nodes, as people write it.
+    package var nodeName: String { host.description }
 
     /// This node was removed from the cluster, left it, or was refused when it asked to join.
     package var wasRemoved: Bool {

@@ -87,14 +87,16 @@ package final class SplitWatch: Sendable {
     /// Compares places with the members that may be apart, and with those of these names.
     package func check(including names: Set<String> = []) async {
         let others = await stateStore.read { [node] state in
-            state.members.values.filter { $0.node != node && $0.kind == .full }
+            state.members.values.filter {
+                $0.node != node && $0.kind == .full && $0.host.site == state.site(of: node)
+            }
         }
         let (network, outsiders) = state.withLock { ($0.network, $0.outsiders) }
         guard !isWitness, !others.isEmpty, let network else { return }
         let (hosts, apart) = (knownHosts, roster.current.apart)
         let suspects = others.filter {
-            names.contains($0.name) || apart.contains($0.node)
-                || hosts?.lacks($0.name) == true && !outsiders.contains($0.node)
+            names.contains($0.host.name) || apart.contains($0.node)
+                || hosts?.lacks($0.host.name) == true && !outsiders.contains($0.node)
         }
         guard !suspects.isEmpty else { return }
         let connected = await network.reachable()
@@ -141,12 +143,12 @@ package final class SplitWatch: Sendable {
         }
         // The member is busy. It is a Proxmox host if it has guests.
         let isApart = await stateStore.read { state in
-            own.hosts?.lacks(member.name) == true
-                && state.guests.values.contains { $0.guest.node == member.name }
+            own.hosts?.lacks(member.host.name) == true
+                && state.guests.values.contains { $0.guest.host == member.host }
         }
         guard isApart || octets != nil else { return }
-        let assumed = ProxmoxHostList(names: [member.name], isCluster: true, isCertain: false)
-        let place = ProxmoxPlace(name: member.name, hosts: isApart ? assumed : own.hosts)
+        let assumed = ProxmoxHostList(names: [member.host.name], isCluster: true, isCertain: false)
+        let place = ProxmoxPlace(name: member.host.name, hosts: isApart ? assumed : own.hosts)
         compare(own, with: place, of: member.node)
     }
 

@@ -133,7 +133,10 @@ package struct ClusterWatch: Sendable {
         }
         let unasked = await source.endRequestedPolls()
         let elsewhere = await stateStore.read { state in
-            state.guests.values.count { $0.goneAtSeconds == nil && !scope.contains($0.guest.node) }
+            state.guests.values.count {
+                $0.goneAtSeconds == nil
+                    && ($0.guest.id.site != proposer.site || !scope.contains($0.guest.node))
+            }
         }
         parts.updateSource { [count = waiters.changed.count] in
             $0.lastChanged = count
@@ -194,7 +197,7 @@ package struct ClusterWatch: Sendable {
             var collection = try await source.collect(
                 depth, in: assignment.scope, within: min(quickInterval, PollSchedule.busyInterval)
             ) { await stateStore.read { $0.guests.mapValues { GuestPlace($0.guest) } } }
-            let hosts = await stateStore.read(\.hosts)
+            let hosts = await stateStore.read { $0.hosts(at: proposer.site) }
             collection.completeHosts(from: hosts)
             // An empty list means that the hosts could not be read, not that there are none.
             if collection.hosts.isEmpty, hosts.isEmpty { collection.hosts = fallbackHosts }

@@ -4,7 +4,7 @@ package import Proxmox
 
 extension ConfigurationFile.Loaded {
     /// Creates the Proxmox API client for this configuration. Reads the CAs, but makes no request.
-    package func makeSource(cluster: ClusterID) throws -> ProxmoxSource {
+    package func makeSource(site: SiteID) throws -> ProxmoxSource {
         if let sourceProblem {
             throw ConfigurationError.unreadable(path: path, reason: sourceProblem)
         }
@@ -16,7 +16,7 @@ extension ConfigurationFile.Loaded {
         }
         let settings = try ProxmoxSettings(configuration)
         do {
-            return try ProxmoxSource(settings: settings, cluster: cluster)
+            return try ProxmoxSource(settings: settings, site: site)
         } catch {
             // All other settings were checked with the configuration.
             guard let problem = caProblem else { throw error }

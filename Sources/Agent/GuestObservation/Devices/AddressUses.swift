@@ -12,7 +12,7 @@ struct AddressUses: Sendable {
             /// The sender has an address of this host, and may be another NIC of the host's.
             case ownAddress
             /// The sender has the address of a guest of this host, and may be inside that guest.
-            case insideGuest(UInt32)
+            case insideGuest(VMID)
         }
 
         let pool: ClaimPool
@@ -38,13 +38,16 @@ struct AddressUses: Sendable {
     /// What `record` was given since `finishBatch`.
     private(set) var newlySeen: [ScopedAddress: Set<MACAddress>] = [:]
 
-    mutating func record(_ sighting: BridgeSighting, in pool: ClaimPool, atSeconds now: UInt64) {
+    mutating func record(
+        _ sighting: BridgeSighting, in pool: ClaimPool, at site: SiteID = .lone,
+        atSeconds now: UInt64
+    ) {
         guard pool.subnet.hostNumbers.contains(sighting.address.number) else { return }
         let address = ScopedAddress(sighting.address, in: pool.routingDomain)
         let former = uses[address]?[sighting.mac]
         if former == nil { count += 1 }
         let port = sighting.nic.map {
-            Device.Port(vmid: $0.vmid, interface: $0.key, vlan: sighting.vlan)
+            Device.Port(vmid: VMID($0.vmid, at: site), interface: $0.key, vlan: sighting.vlan)
         }
         uses[address, default: [:]][sighting.mac] = Use(
             pool: pool, seconds: now, isReply: sighting.isReply && former?.isReply ?? true,
@@ -76,16 +79,16 @@ struct AddressUses: Sendable {
     /// - Parameter everywhere: also check addresses where nothing was heard, since holders have
     ///   changed.
     func findings(
-        on node: String, everywhere: Bool, in state: ReplicatedState, atSeconds now: UInt64
+        on host: HostID, everywhere: Bool, in state: ReplicatedState, atSeconds now: UInt64
     ) -> [Finding] {
         (everywhere ? Array(uses.keys) : Array(newlySeen.keys)).flatMap { address in
             let holder = state.exclusiveHolder(of: address)
             return (uses[address] ?? [:]).keys.compactMap { mac -> Finding? in
                 let isFresh = newlySeen[address]?.contains(mac) ?? false
                 guard isFresh || holder != nil,
-                    !Self.isReportedByOtherHost(holder, than: node, state),
+                    !Self.isReportedByOtherHost(holder, than: host, state),
                     now > (state.destroyedSeconds(of: mac) ?? 0) + Device.reportDelaySeconds,
-                    var found = finding(of: mac, at: address, on: node, holder, state, now)
+                    var found = finding(of: mac, at: address, on: host, holder, state, now)
                 else { return nil }
                 if found.device.conflict != nil,
                     !ProbeInterface.all(for: address, in: state).isEmpty
@@ -118,12 +121,12 @@ struct AddressUses: Sendable {
     ///
     /// - Parameter node: The host that heard it, if it tells its guests' ports from the rest.
     private func sighting(
-        of mac: MACAddress, at address: ScopedAddress, on node: String? = nil,
+        of mac: MACAddress, at address: ScopedAddress, on host: HostID? = nil,
         _ state: ReplicatedState
     ) -> Finding? {
         guard let use = uses[address]?[mac] else { return nil }
         var seen = Device(address.address, mac: mac, isReply: use.isReply)
-        seen.port = Self.port(of: mac, at: address, heardOn: use.port, node, state)
+        seen.port = Self.port(of: mac, at: address, heardOn: use.port, host, state)
         return Finding(pool: use.pool, device: seen, isNonGuestMAC: !state.isGuestNIC(mac))
     }
 
@@ -131,7 +134,7 @@ struct AddressUses: Sendable {
     /// like that of a macvlan container. Any other is that of a machine which the guest only
     /// bridges, and which outlasts it.
     private static func port(
-        of mac: MACAddress, at address: ScopedAddress, heardOn heard: Device.Port?, _ node: String?,
+        of mac: MACAddress, at address: ScopedAddress, heardOn heard: Device.Port?, _ host: HostID?,
         _ state: ReplicatedState
     ) -> Device.Port? {
         let owners = state.addressTable.guests(with: mac).map(\.guest)
@@ -145,7 +148,7 @@ struct AddressUses: Sendable {
         guard let known = table.at(address).first(where: { $0.mac == mac })?.port,
             let guest = state.guest(numbered: known.vmid)?.guest
         else { return nil }
-        return guest.node != node && guest.runState != .stopped ? known : nil
+        return guest.host != host && guest.runState != .stopped ? known : nil
     }
 
     /// The devices and addresses behind guests among the answers to a scan, which were recorded
@@ -175,29 +178,29 @@ struct AddressUses: Sendable {
 
     /// A host knows best what belongs to itself and to its guests.
     private static func isReportedByOtherHost(
-        _ holder: ExclusiveHolder?, than node: String, _ state: ReplicatedState
+        _ holder: ExclusiveHolder?, than host: HostID, _ state: ReplicatedState
     ) -> Bool {
         switch holder {
-        case .host(let name): name != node
-        case .guest(_, let name, _, _): name != node && state.links[name] != nil
+        case .host(let other): other != host
+        case .guest(_, let other, _, _): other != host && state.links[other] != nil
         case .claim, nil: false
         }
     }
 
     private func finding(
-        of mac: MACAddress, at address: ScopedAddress, on node: String? = nil,
+        of mac: MACAddress, at address: ScopedAddress, on host: HostID? = nil,
         _ holder: ExclusiveHolder?,
         _ state: ReplicatedState, _ now: UInt64
     ) -> Finding? {
         guard let use = uses[address]?[mac], Self.isRecent(use, now),
             !state.isGuestMAC(mac, at: address),
-            var found = sighting(of: mac, at: address, on: node, state)
+            var found = sighting(of: mac, at: address, on: host, state)
         else { return nil }
         let holdersUse = holder?.mac.flatMap { uses[address]?[$0] }
         var isUsed = holdersUse.map { Self.isRecent($0, now) } ?? false
         switch holder {
-        case .host(let name):
-            guard !belongsToOtherHost(mac, at: address, than: name, state) else { return nil }
+        case .host(let holder):
+            guard !belongsToOtherHost(mac, at: address, than: holder, state) else { return nil }
             found.kernelCheck = .ownAddress
             isUsed = true
         case .guest(let id, _, _, let isObserved):
@@ -215,9 +218,9 @@ struct AddressUses: Sendable {
 
     /// Hosts share the gateways of SDN, and keepalived moves addresses between them.
     private func belongsToOtherHost(
-        _ mac: MACAddress, at address: ScopedAddress, than node: String, _ state: ReplicatedState
+        _ mac: MACAddress, at address: ScopedAddress, than host: HostID, _ state: ReplicatedState
     ) -> Bool {
-        let others = state.links.values.filter { $0.node != node }.flatMap(\.links)
+        let others = state.links.filter { $0.key != host }.values.flatMap(\.links)
         return others.flatMap(\.addresses).map { ScopedAddress($0.address) }
             .contains { $0 == address || uses[$0]?[mac] != nil }
     }

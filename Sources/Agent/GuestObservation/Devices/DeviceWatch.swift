@@ -90,14 +90,14 @@ package actor DeviceWatch {
         for (bridge, sightings) in heard {
             for sighting in sightings {
                 guard let pool = networks.pool(of: sighting, on: bridge) else { continue }
-                addressUses.record(sighting, in: pool, atSeconds: now)
+                addressUses.record(sighting, in: pool, at: stateStore.site, atSeconds: now)
             }
         }
-        let node = view.withValues { $0.observed.node }
+        let host = HostID(view.withValues { $0.observed.node }, at: stateStore.site)
         let everywhere = onBridges && changed != nil
         let findings = await stateStore.read { [addressUses] state in
             let devices = addressUses.findings(
-                on: node, everywhere: everywhere, in: state, atSeconds: now)
+                on: host, everywhere: everywhere, in: state, atSeconds: now)
             return devices.filter { onBridges || $0.device.port != nil }
                 + addressUses.guestMACFindings(in: state, atSeconds: now)
         }
@@ -132,9 +132,11 @@ package actor DeviceWatch {
                     found.device.conflict = .init(holderMAC: holder, seconds: conflict.seconds)
                 }
             }
-            if let port = device.port, found.isNonGuestMAC, roomForPorts > 0 {
+            if let port = device.port, port.vmid.site == stateStore.site, found.isNonGuestMAC,
+                roomForPorts > 0
+            {
                 roomForPorts -= 1
-                if HostKernel.isBehindPort(ofGuest: port.vmid, device.mac) == false {
+                if HostKernel.isBehindPort(ofGuest: port.vmid.number, device.mac) == false {
                     found.device.port = nil
                 }
             }
@@ -153,7 +155,7 @@ package actor DeviceWatch {
         switch kernelCheck {
         case .ownAddress: HostKernel.ownMAC(at: device.address, against: device.mac)
         case .insideGuest(let vmid):
-            HostKernel.isBehindPort(ofGuest: vmid, device.mac) == true ? nil : device.mac
+            HostKernel.isBehindPort(ofGuest: vmid.number, device.mac) == true ? nil : device.mac
         }
     }
 

@@ -32,7 +32,7 @@ actor DuplicateWatch {
         self.logger = logger
     }
 
-    private var node: String { view.withValues { $0.observed.node } }
+    private var host: HostID { HostID(view.withValues { $0.observed.node }, at: stateStore.site) }
 
     /// Runs the ARP checks as they become due, until the task is cancelled.
     func run() async {
@@ -50,9 +50,9 @@ actor DuplicateWatch {
     /// Updates the schedule from the cluster state and new sightings; wakes `run` if a check is
     /// due.
     func updateSchedule(heard: [ScopedAddress: Set<MACAddress>]) async {
-        let changed = await stateStore.read { [duplicatesLogIndex, node] state in
+        let changed = await stateStore.read { [duplicatesLogIndex, host] state in
             state.index == duplicatesLogIndex
-                ? nil : (state.index, state.possibleDuplicateIPs(for: node))
+                ? nil : (state.index, state.possibleDuplicateIPs(for: host))
         }
         if let changed {
             duplicatesLogIndex = changed.0
@@ -73,7 +73,7 @@ actor DuplicateWatch {
 
     /// Ends a scan by checking the addresses that got several replies or have a recorded conflict.
     func finishScan(of pool: ClaimPool) async {
-        let duplicates = await stateStore.read { [node] in $0.possibleDuplicateIPs(for: node) }
+        let duplicates = await stateStore.read { [host] in $0.possibleDuplicateIPs(for: host) }
         let wanted = duplicates.filter {
             pool.subnet.contains($0.address.address)
                 && (scan.shared.contains($0.address.address) || !$0.conflicts.isEmpty)
@@ -91,7 +91,7 @@ actor DuplicateWatch {
             addresses.compactMap { PossibleDuplicateIP(at: $0, in: state) }
         }
         for case (let asker?, let group) in Dictionary(
-            grouping: duplicates, by: { $0.askers[node] })
+            grouping: duplicates, by: { $0.askers[host] })
         {
             let answers = await UnicastARPRound(channel: view.bridges, asker: asker).run {
                 answers in
@@ -128,9 +128,11 @@ actor DuplicateWatch {
     ) -> [Device
         .Key]
     {
-        guard case .guest(let id, node, _, _)? = duplicate.claimants.first?.user else { return [] }
+        guard case .guest(let id, host, _, _)? = duplicate.claimants.first?.user else { return [] }
         return duplicate.activeClaimants(answers)
-            .filter { $0.user == nil && HostKernel.isBehindPort(ofGuest: id.vmid, $0.mac) == true }
+            .filter {
+                $0.user == nil && HostKernel.isBehindPort(ofGuest: id.vmid.number, $0.mac) == true
+            }
             .map { Device.Key(address: duplicate.address.address, mac: $0.mac) }
     }
 }

@@ -9,7 +9,7 @@ import Inventory
 ///     a scan     at once, if the scan could not decide
 struct SightingSchedule: Sendable {
     private struct Key: Hashable {
-        let vmid: UInt32
+        let vmid: VMID
         let sighting: Device.Key
 
         init(_ sighting: SightingBehindGuest) {

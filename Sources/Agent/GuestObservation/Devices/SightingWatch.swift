@@ -45,13 +45,14 @@ actor SightingWatch {
     /// Updates the schedule from the cluster state; wakes `run` if a check is due.
     func updateSchedule() async {
         let node = view.withValues { $0.observed.node }
+        let host = HostID(node, at: stateStore.site)
         let now = WallClock.nowSeconds()
         let changed = await stateStore.read {
             [sightingsLogIndex] state -> (UInt64, [SightingBehindGuest])? in
             guard state.index != sightingsLogIndex, !node.isEmpty else { return nil }
             let state = copy state
             let sightings = SightingBehindGuest.all(in: state, atSeconds: now) {
-                $0.node == node && state.mayCaptureTraffic(of: $0.id.vmid)
+                $0.host == host && state.mayCaptureTraffic(of: $0.id.vmid)
             }
             return (state.index, sightings)
         }

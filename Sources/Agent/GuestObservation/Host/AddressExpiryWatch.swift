@@ -13,7 +13,7 @@ struct AddressExpiryWatch {
     /// This host's prefixes; `nil` before the stored ones were read.
     private var prefixes: HostPrefixes?
     /// The prefixes of all hosts when the guests with IPv6 were last reported.
-    private var lastReportedPrefixes: [String: [LinkPrefix.Link: [LinkPrefix]]] = [:]
+    private var lastReportedPrefixes: [HostID: [LinkPrefix.Link: [LinkPrefix]]] = [:]
     /// The /64 networks of the statically configured IPv6 addresses of this host's guests.
     private var staticIPv6Networks: Set<CIDR> = []
     /// The stopped guests whose addresses somebody else uses, and when they were searched.
@@ -23,7 +23,8 @@ struct AddressExpiryWatch {
     /// The links with their advertised prefixes; `nil` while the stored ones cannot be read.
     mutating func addingPrefixes(to links: HostLinks, of host: HostWatch) async -> HostLinks? {
         if prefixes == nil, (try? await host.proposer.catchUp()) == nil { return nil }
-        let stored = await host.stateStore.read { $0.links[links.node]?.prefixes } ?? [:]
+        let id = HostID(links.node, at: host.proposer.site)
+        let stored = await host.stateStore.read { $0.links[id]?.prefixes } ?? [:]
         prefixes = prefixes ?? HostPrefixes(stored, at: .now)
         prefixes?.mergeStored(stored, at: .now)
         let (heard, listened) = host.view.withValues { $0.drainAdvertisements(at: .now) }
@@ -45,7 +46,8 @@ struct AddressExpiryWatch {
                 $0.observed.guests.filter { !$0.value.isRunning }.map(\.key)
             }
             let vmids = await host.stateStore.read { state in
-                Set(stopped.filter(HeardAddressValidator(copy state).hasReusedAddress))
+                let validator = HeardAddressValidator(copy state)
+                return Set(stopped.filter { validator.hasReusedAddress(host.vmid($0)) })
             }
             guestsWithReusedAddress = (vmids, index, .now)
         }
@@ -61,13 +63,13 @@ struct AddressExpiryWatch {
         guard !all.isEmpty else { return [] }
         lastReportedPrefixes = present
         let guests = await host.stateStore.read { state in
-            all.compactMap { state.guest(numbered: $0)?.guest }
+            all.compactMap { state.guest(numbered: host.vmid($0))?.guest }
                 .filter { $0.interfaces.contains(where: \.hasIPv6) }
         }
         let fixed = guests.flatMap(\.interfaces).flatMap { $0.addresses(of: .ipv6) }
             .filter { $0.origin.isConfigured || $0.isAlsoConfigured }
         staticIPv6Networks = Set(fixed.compactMap { CIDR($0.address.address, prefixLength: 64) })
-        return Set(guests.map(\.id.vmid))
+        return Set(guests.map(\.id.vmid.number))
     }
 }
 

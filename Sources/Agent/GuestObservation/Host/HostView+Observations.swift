@@ -28,15 +28,17 @@ extension HostView.Values {
 }
 
 extension ReplicatedState {
-    /// Guests that were last on the selected nodes and whose VMID is no longer in Proxmox's files.
-    /// These are proof as long as the Proxmox cluster has a quorum.
-    func guests(missingFrom locations: GuestLocations, lastOn isMeant: (String) -> Bool)
+    /// A site's guests that were last on the selected nodes and whose VMID is no longer in
+    /// Proxmox's files. These are proof as long as the Proxmox cluster has a quorum.
+    func guests(
+        missingFrom locations: GuestLocations, at site: SiteID, lastOn isMeant: (String) -> Bool
+    )
         -> [GuestID]
     {
         guard locations.hasQuorum else { return [] }
         return guests.values.filter { entry in
-            isMeant(entry.guest.node) && entry.goneAtSeconds == nil
-                && locations.nodes[entry.guest.id.vmid] == nil
+            entry.guest.id.site == site && isMeant(entry.guest.node) && entry.goneAtSeconds == nil
+                && locations.nodes[entry.guest.id.vmid.number] == nil
         }.map(\.guest.id).sorted()
     }
 }

@@ -104,6 +104,9 @@ package struct HostWatch: Sendable {
         return configuration.observerSocket ?? (isProxmox ? Self.defaultSocketPath : nil)
     }
 
+    /// The VMID of a guest that the observer reports by its number.
+    func vmid(_ number: UInt32) -> VMID { VMID(number, at: proposer.site) }
+
     private func nextWakeUp(_ progress: LoopState) -> ContinuousClock.Instant {
         let idle = Beat.next(every: Self.idleInterval)
         let ends = progress.wasAuthoritative ? view.withValues { $0.authoritativeUntil } : nil
@@ -156,7 +159,7 @@ package struct HostWatch: Sendable {
         // A replica that is catching up may not have the deleted guest yet, so check again later.
         if !proposer.isCaughtUp { view.withValues { $0.haveLocationsChanged = true } }
         return await stateStore.read { state in
-            state.guests(missingFrom: locations) { $0 == node }
+            state.guests(missingFrom: locations, at: proposer.site) { $0 == node }
         }
     }
 
@@ -187,7 +190,8 @@ package struct HostWatch: Sendable {
         // Catch up with the log first: the links are replaced as a whole, so a stale copy would
         // overwrite newer data.
         do { try await proposer.catchUp() } catch { return false }
-        guard var links = await stateStore.read({ $0.links[node] }), links.hearing != captureStatus
+        guard var links = await stateStore.read({ $0.links[HostID(node, at: proposer.site)] }),
+            links.hearing != captureStatus
         else { return true }
         links.hearing = captureStatus
         let findings = Observations(time: .now, links: links)
@@ -204,7 +208,8 @@ package struct HostWatch: Sendable {
         let vms = view.withValues {
             $0.observed.guests.values.filter { $0.kind == .qemu }.map(\.vmid)
         }
-        return await stateStore.read { state in Set(vms.filter { state.mayCaptureTraffic(of: $0) })
+        return await stateStore.read { state in
+            Set(vms.filter { state.mayCaptureTraffic(of: vmid($0)) })
         }
     }
 
@@ -228,8 +233,8 @@ package struct HostWatch: Sendable {
         let (node, guests) = view.withValues { ($0.observed.node, Set($0.observed.guests.keys)) }
         if isNewEra { return guests }
         return await stateStore.read { state in
-            guests.filter { vmid in
-                guard let guest = state.guest(numbered: vmid)?.guest else { return true }
+            guests.filter { number in
+                guard let guest = state.guest(numbered: vmid(number))?.guest else { return true }
                 return guest.node != node || guest.needsPeriodicCheck
             }
         }.union(vmids)
@@ -243,7 +248,7 @@ package struct HostWatch: Sendable {
         let isChanged = parts.set(problems ?? [], of: .observer)
         let captureProblem = view.withValues { $0.observed.listeningProblem }
         parts.set(captureProblem.map { [.listeningFailed(reason: $0)] } ?? [], of: .listening)
-        parts.set(view.withValues { $0.observed.limitProblems }, of: .hostLimits)
+        parts.set(view.withValues { $0.observed.limitProblems(at: proposer.site) }, of: .hostLimits)
         if let reason {
             guard isChanged else { return }
             logger.warning(
@@ -259,9 +264,10 @@ package struct HostWatch: Sendable {
 
 extension ObservedHost {
     /// The problems of what the observer has left out.
-    var limitProblems: [Problem] {
+    func limitProblems(at site: SiteID) -> [Problem] {
         (sdn.layout?.exceedsLimit == true ? [.tooManySubnets] : [])
-            + (links?.exceedsLimit == true ? [.tooManyHostAddresses(on: node)] : [])
+            + (links?.exceedsLimit == true
+                ? [.tooManyHostAddresses(on: "\(HostID(node, at: site))")] : [])
     }
 }
 

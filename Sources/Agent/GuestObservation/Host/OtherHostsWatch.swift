@@ -118,7 +118,9 @@ package struct OtherHostsWatch: Sendable {
         _ assignment: WatchAssignment
     ) async -> Bool {
         let gone = await stateStore.read { state in
-            state.guests(missingFrom: locations) { $0 != own && assignment.scope.contains($0) }
+            state.guests(missingFrom: locations, at: proposer.site) {
+                $0 != own && assignment.scope.contains($0)
+            }
         }
         do throws(StateStoreError) {
             try await proposer.propose(

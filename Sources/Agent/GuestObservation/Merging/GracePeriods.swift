@@ -56,7 +56,7 @@ struct GracePeriods {
         to report: inout GuestReport, in phase: GuestPhase, known: Guest?,
         at now: ContinuousClock.Instant
     ) {
-        let vmid = report.guest.id.vmid
+        let vmid = report.guest.id.vmid.number
         guard let known, phase != .restoring else { return end(of: vmid) }
         keepBridges(in: &report.guest, known, now)
         if phase != .migrating {
@@ -94,14 +94,14 @@ struct GracePeriods {
         in guest: inout Guest, _ known: Guest, _ now: ContinuousClock.Instant
     ) {
         let detached = Set(guest.interfaces.filter(\.isDetached).map(\.key))
-        bridges.end(of: guest.id.vmid, unless: detached.contains)
+        bridges.end(of: guest.id.vmid.number, unless: detached.contains)
         for index in guest.interfaces.indices where guest.interfaces[index].isDetached {
             let key = guest.interfaces[index].key
             guard let former = known.interfaces.first(where: guest.interfaces[index].isSameNIC),
                 former.attachment?.bridge != nil
             else { continue }
-            guard bridges.recordMissing(key, of: guest.id.vmid, at: now) else {
-                bridges.end(of: guest.id.vmid) { $0 != key }
+            guard bridges.recordMissing(key, of: guest.id.vmid.number, at: now) else {
+                bridges.end(of: guest.id.vmid.number) { $0 != key }
                 continue
             }
             guest.interfaces[index].attachment = former.attachment

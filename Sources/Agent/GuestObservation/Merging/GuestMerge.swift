@@ -32,9 +32,9 @@ package struct GuestMerge: Sendable {
 
     /// Creates an empty merge. `isOnce` is for commands that read the guests once, and cannot wait
     /// for the end of a grace period.
-    package init(_ configuration: Configuration, cluster: ClusterID, isOnce: Bool = false) {
+    package init(_ configuration: Configuration, site: SiteID, isOnce: Bool = false) {
         builder = GuestReportBuilder(
-            cluster: cluster, node: "", routingDomains: configuration.proxmox.routingDomains,
+            site: site, node: "", routingDomains: configuration.proxmox.routingDomains,
             zones: [:])
         usesNeighbourTable = isOnce || configuration.usesNeighbours
         usesCapture = isOnce || configuration.listensToGuests == true
@@ -52,6 +52,9 @@ package struct GuestMerge: Sendable {
 
     /// The routing domains of the configuration, by bridge, VLAN, vnet or zone.
     var routingDomains: [String: RoutingDomain] { builder.routingDomains }
+
+    /// The site whose guests are merged. All numbers here are VMIDs at that site.
+    var site: SiteID { builder.site }
 
     /// The guests with competing addresses on a NIC. The outcome depends on other guests'
     /// addresses.
@@ -87,8 +90,8 @@ package struct GuestMerge: Sendable {
                 fact, at: findings.time)
             vmids.insert(fact.vmid)
         }
-        let gone = findings.gone.filter { histories[$0.vmid]?.host == nil }
-        for id in gone where !vmids.contains(id.vmid) { forget(id.vmid) }
+        let gone = findings.gone.filter { histories[$0.vmid.number]?.host == nil }
+        for id in gone where !vmids.contains(id.vmid.number) { forget(id.vmid.number) }
         return (vmids.sorted(), gone)
     }
 
@@ -184,7 +187,7 @@ package struct GuestMerge: Sendable {
             report: notes.applied(to: report), stored: known,
             agentSeenSeconds: age.map { now.seconds - min($0, now.seconds) } ?? 0,
             overdueFamilies: gracePeriods?.overdueAddresses(
-                of: report.guest.id.vmid, at: now.instant)
+                of: report.guest.id.vmid.number, at: now.instant)
                 ?? [],
             ports: usesCapture ? history.host?.heard ?? [:] : nil,
             neighbourAddresses: usesNeighbourTable ? history.host?.neighbours ?? [:] : nil,
@@ -205,7 +208,7 @@ package struct GuestMerge: Sendable {
             if gracePeriods == nil, facts.report.addresses == .observed { facts.stored = nil }
             let choice = GuestAddressSelection(facts, validator: &validator)
             reports.append(choice.report)
-            updateTimersAndChecks(choice, of: choice.report.guest.id.vmid, at: now)
+            updateTimersAndChecks(choice, of: choice.report.guest.id.vmid.number, at: now)
         }
         return reports
     }

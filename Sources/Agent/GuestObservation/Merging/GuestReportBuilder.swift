@@ -8,7 +8,7 @@ import ProxmoxGuests
 ///     the kernel           whether they run, in which VLAN they are, what containers have inside
 ///     Proxmox's API        what guest agents report, disks, and that a VM is paused
 struct GuestReportBuilder {
-    let cluster: ClusterID
+    let site: SiteID
     /// The host's name among the nodes.
     var node: String
     /// The configured routing domains (VRFs), keyed by bridge, vnet or SDN zone.
@@ -23,7 +23,7 @@ struct GuestReportBuilder {
 
     /// The guest's ID, including the incarnation that distinguishes guests that reuse a VMID.
     func id(of host: HostGuest, _ configuration: GuestConfiguration) -> GuestID {
-        GuestID(cluster: cluster, vmid: host.vmid, incarnation: configuration.incarnation)
+        GuestID(vmid: VMID(host.vmid, at: site), incarnation: configuration.incarnation)
     }
 
     /// Merges the observer's data about a guest with the API's into one report.

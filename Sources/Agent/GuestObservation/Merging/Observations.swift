@@ -17,7 +17,7 @@ enum GuestFact: Sendable {
 
     var vmid: UInt32 {
         switch self {
-        case .api(let report, _): report.guest.id.vmid
+        case .api(let report, _): report.guest.id.vmid.number
         case .host(let guest), .file(let guest, _): guest.vmid
         case .departure(let vmid): vmid
         }
@@ -54,7 +54,7 @@ extension Observations {
     package init(_ collection: Collection) {
         self.init(time: .now)
         facts = collection.reports.map {
-            .api($0, polledAt: collection.pollTimes[$0.guest.id.vmid])
+            .api($0, polledAt: collection.pollTimes[$0.guest.id.vmid.number])
         }
         gone = collection.gone
         hosts = collection.hosts

@@ -1,7 +1,7 @@
 package import ClusterMembership
 import ClusterState
 import HostNetwork
-import Inventory
+package import Inventory
 package import Problems
 package import StateStorage
 import Synchronization
@@ -34,6 +34,8 @@ package final class GuestProposer: Sendable {
     private static let retryInterval = Duration.seconds(1)
     private static let idleInterval = Duration.seconds(600)
 
+    /// The site whose guests are reported. All numbers here are VMIDs at that site.
+    package let site: SiteID
     private let values: Mutex<Values>
     private let stateStore: StateStore
     private let split: SplitWatch?
@@ -44,12 +46,14 @@ package final class GuestProposer: Sendable {
     /// - Parameter split: `nil` where there are no other members.
     package init(_ merge: GuestMerge, stateStore: StateStore, split: SplitWatch? = nil) {
         self.split = split
+        site = merge.site
         values = Mutex(Values(merge: merge))
         self.stateStore = stateStore
     }
 
     /// Goes on from the proposer of an earlier configuration. Call it before any source runs.
     package func resume(from former: GuestProposer) {
+        guard former.site == site else { return }
         let merge = former.values.withLock { $0.merge }
         values.withLock { $0.merge.resume(from: merge, at: .now) }
     }
@@ -161,7 +165,11 @@ package final class GuestProposer: Sendable {
         try await catchUp()
         // Keep no copy of the state: the next command would have to duplicate it.
         let known = await stateStore.read { state in
-            vmids.map { state.guest(numbered: $0).map { ($0.reported, $0.goneAtSeconds != nil) } }
+            vmids.map { number in
+                state.guest(numbered: VMID(number, at: site)).map {
+                    ($0.reported, $0.goneAtSeconds != nil)
+                }
+            }
         }
         let now = Moment(.now, seconds: WallClock.nowSeconds())
         let drafts = values.withLock { values in
@@ -188,10 +196,11 @@ package final class GuestProposer: Sendable {
             return ProposedChanges(
                 reports,
                 beside: otherSide?.excludingThisSide(in: findings, state) ?? findings,
-                assignment: assignment,
+                assignment: assignment, at: site,
                 routingDomains: values.withLock { $0.merge.routingDomains }, state: state)
         }
-        for portion in changes.batches {
+        // A site that has just got its name gets a new proposer too, which reports everything.
+        for portion in changes.batches where stateStore.site == site {
             try await stateStore.propose(
                 portion, atSeconds: WallClock.nowSeconds(), covering: assignment.covered,
                 isOrdered: true)
@@ -206,7 +215,9 @@ package final class GuestProposer: Sendable {
     {
         guard let split else { return nil }
         let known = split.otherSide
-        let losses = await stateStore.read { HostLosses(guests, findings, in: $0, besides: known) }
+        let losses = await stateStore.read {
+            HostLosses(guests, findings, at: site, in: $0, besides: known)
+        }
         if losses.replacesGuest { await split.awaitPresentHosts() }
         if !losses.hosts.isEmpty { await split.check(including: losses.hosts) }
         return split.otherSide
@@ -216,8 +227,9 @@ package final class GuestProposer: Sendable {
     private func withhold(
         _ reports: inout [GuestReport], touching side: OtherSide, in state: ReplicatedState
     ) {
-        let held = Set(reports.filter { side.isAffected(by: $0, in: state) }.map(\.guest.id.vmid))
-        reports.removeAll { held.contains($0.guest.id.vmid) }
+        let held = Set(
+            reports.filter { side.isAffected(by: $0, in: state) }.map(\.guest.id.vmid.number))
+        reports.removeAll { held.contains($0.guest.id.vmid.number) }
         values.withLock { values in
             let own = values.merge.recordFailedProposal(held)
             values.pending.formUnion(own)

@@ -31,11 +31,11 @@ struct HostLosses: Sendable {
 
     /// - Parameter side: the hosts that are known to be split off, and so lose nothing.
     init(
-        _ guests: [Guest], _ findings: Observations, in state: ReplicatedState,
+        _ guests: [Guest], _ findings: Observations, at site: SiteID, in state: ReplicatedState,
         besides side: OtherSide?
     ) {
         if !findings.hosts.isEmpty {
-            hosts = Set(state.hosts.map(\.name)).subtracting(findings.hosts.map(\.name))
+            hosts = Set(state.hosts(at: site).map(\.name)).subtracting(findings.hosts.map(\.name))
         }
         hosts.formUnion(findings.gone.compactMap { state.guests[$0]?.guest.node })
         hosts = hosts.filter { side?.has($0) != true }
@@ -45,7 +45,7 @@ struct HostLosses: Sendable {
             else { continue }
             hosts.insert(entry.guest.node)
             let isAnother = entry.guest.id != guest.id || entry.reported.name != guest.name
-            if isAnother, state.member(named: entry.guest.node) != nil { replacesGuest = true }
+            if isAnother, state.member(on: entry.guest.host) != nil { replacesGuest = true }
         }
     }
 }

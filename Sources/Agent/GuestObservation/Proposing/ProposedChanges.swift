@@ -28,28 +28,29 @@ struct ProposedChanges: Sendable {
     /// - Parameter routingDomains: those of the configuration.
     init(
         _ reports: [GuestReport], beside findings: Observations, assignment: WatchAssignment,
-        routingDomains: [String: RoutingDomain] = [:], state: borrowing ReplicatedState
+        at site: SiteID = .lone, routingDomains: [String: RoutingDomain] = [:],
+        state: borrowing ReplicatedState
     ) {
         let guests = state.guests
         var pieces: [Command.Body] = []
-        if assignment.isLeader, !findings.hosts.isEmpty, state.isChange(findings.hosts) {
+        if assignment.isLeader, !findings.hosts.isEmpty, state.isChange(findings.hosts, at: site) {
             pieces.append(.reportHosts(findings.hosts))
         }
         if assignment.isLeader, let publishing = findings.sdnPublishing,
-            publishing != state.sdnPublishing
+            publishing != state.sdn.publishing(at: site)
         {
             pieces.append(.reportSDN(publishing))
         }
         if let report = findings.sdn {
             pieces += state.sdn.changes(
-                by: report, routingDomains: routingDomains
+                by: report, at: site, routingDomains: routingDomains
             )
             .map(Command.Body.changeSDN)
         }
         if var links = findings.links {
             // The state does not store that.
             links.exceedsLimit = false
-            if state.isChange(links) { pieces.append(.reportLinks(links)) }
+            if state.isChange(links, at: site) { pieces.append(.reportLinks(links)) }
         }
         pieces += reports.filter { state.isChange($0) }.map { .reportGuests([$0]) }
         gone = findings.gone.filter { guests[$0]?.goneAtSeconds == nil }

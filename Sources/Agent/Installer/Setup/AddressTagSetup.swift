@@ -17,7 +17,7 @@ struct AddressTagSetup {
                 file.addressTags.subtracting(wanted).texts.map { "- \($0)" }
                 + wanted.subtracting(file.addressTags).texts.map { "+ \($0)" }
             let note = obstacle.map { "  (not now: \($0))" } ?? ""
-            return "  \(guest.vmid) \(guest.name ?? ""):  \(steps.joined(separator: "  "))\(note)"
+            return "  \(guest.id) \(guest.name ?? ""):  \(steps.joined(separator: "  "))\(note)"
                 .printable + "\n"
         }
     }
@@ -75,7 +75,7 @@ struct AddressTagSetup {
             prose: left.isEmpty
                 ? "No address tag is left.\n" : "These are left, until pipam may remove them:\n")
         for change in left {
-            let shown = try? await client.answer(to: GuestAPI.show(change.guest.vmid))
+            let shown = try? await client.answer(to: GuestAPI.show(.init(change.guest.id)))
             let obstacle = change.file.obstacle ?? shown?.addressTags?.reason
             try StandardStreams.emit(
                 prose: change.line(
@@ -93,7 +93,7 @@ struct AddressTagSetup {
                 let list = try? await client.answer(
                     to: GuestAPI.list(.init(name: change.guest.name)))
             {
-                let present = list.guests.first { $0.vmid == change.guest.vmid && !$0.isGone }
+                let present = list.guests.first { $0.id == change.guest.id && !$0.isGone }
                 guard let present else { continue }
                 change.guest = present
             }

@@ -85,8 +85,8 @@ struct NameCheck {
         let running = guests.filter { $0.status == "running" }
         var lines: [String] = []
         for guest in (running.isEmpty ? guests : running).prefix(Self.maximumLines) {
-            let answer = try await client.answer(to: GuestAPI.show(guest.vmid))
-            let name = guest.name ?? "\(guest.vmid)"
+            let answer = try await client.answer(to: GuestAPI.show(.init(guest.id)))
+            let name = guest.name ?? "\(guest.id)"
             let reason = (answer.addresses + answer.names).first { $0.reason != nil }
             lines.append(
                 reason.map { "\(name): \($0.value): \($0.reason ?? "")" }

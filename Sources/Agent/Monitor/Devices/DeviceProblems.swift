@@ -34,9 +34,9 @@ struct DeviceProblems {
         let subject: Problem.Subject
         let holder: String
         switch conflict.holder {
-        case .host(let name):
-            subject = .host(name)
-            holder = "host \(name)"
+        case .host(let host):
+            subject = .host("\(host)")
+            holder = "host \(host)"
         case .guest(let id, _, _, _):
             subject = .guest(id.vmid)
             holder = state.label(of: [id])

@@ -105,7 +105,7 @@ extension ProblemExplainer {
     /// The parts of a key's subject, with a guest's name in place of its VMID.
     fileprivate func words(of key: ProblemKey) -> [String] {
         let words = key.subject.split(separator: ",").map(String.init)
-        let guest = UInt32(key.head).flatMap { state.guest(numbered: $0)?.guest.label }
+        let guest = key.vmid.flatMap { state.guest(numbered: $0)?.guest.label }
         return guest.map { [$0] + words.dropFirst() } ?? words
     }
 }

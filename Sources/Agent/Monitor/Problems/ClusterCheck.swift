@@ -2,6 +2,7 @@ import AgentStatus
 import ClusterMembership
 import ClusterState
 import ConfigurationFiles
+import Inventory
 import NodeEnrolment
 import Problems
 import StateStorage
@@ -67,7 +68,8 @@ struct ClusterCheck: Sendable {
             else { return nil }
             let name = member.name
             let isDeleted =
-                member.kind == .full && !facts.hosts.isEmpty && !facts.hosts.contains(name)
+                member.kind == .full && !facts.hosts.contains(member.host)
+                && facts.hosts.contains { $0.site == member.host.site }
             var problem = Problem.memberSilent(
                 name, isVoter: member.isVoter, isDeleted: isDeleted,
                 networkRemedy: online.contains(name) ? networkRemedy(for: [member]) : nil)

@@ -136,7 +136,7 @@ extension Problem {
         } else {
             let vmid = guest.id.vmid
             let first: Remedy =
-                isSeen ? "check its network settings" : .installGuestAgent(in: "\(vmid)")
+                isSeen ? "check its network settings" : .installGuestAgent(in: "\(vmid.number)")
             self.init(
                 .guestNoAddress, .guest(guest.id.vmid),
                 "\(start)is configured for IPv4, but was not seen with such an address",

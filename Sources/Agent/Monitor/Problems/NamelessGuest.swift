@@ -49,7 +49,10 @@ struct NamelessGuest {
         return all + (lacksAddress ? [.setAddress(of: vmid)] : []) + [.hide(vmid)]
     }
 
-    private var vmid: UInt32 { guest.id.vmid }
+    private var vmid: VMID { guest.id.vmid }
+
+    /// Proxmox's command for guests of this kind.
+    private var program: String { guest.kind == .lxc ? "pct" : "qm" }
 
     private var lacksAgent: Bool {
         [.noAgent, .agentNotRunning, .agentForbidden].contains(nameless.cause)
@@ -114,7 +117,7 @@ struct NamelessGuest {
     private var scannableNetwork: CIDR? {
         let bridges = guest.interfaces.filter { $0.vlan == nil && $0.routingDomain == .global }
             .compactMap(\.bridge)
-        return state.links[guest.node]?.links.filter { bridges.contains($0.name) }.flatMap(
+        return state.links[guest.host]?.links.filter { bridges.contains($0.name) }.flatMap(
             \.addresses
         )
         .compactMap { CIDR($0.address, prefixLength: $0.prefixLength) }.first {
@@ -127,7 +130,7 @@ struct NamelessGuest {
         switch nameless.cause {
         case .noAddress where guest.runState != .running: ["start it"]
         case .noAddress: ProblemCode.guestNoAddress.remedies
-        case .noAgent: [.installGuestAgent(in: "\(vmid)")]
+        case .noAgent: [.installGuestAgent(in: "\(vmid.number)")]
         case .agentNotRunning: ProblemCode.guestAgentNotRunning.remedies
         case .agentForbidden:
             [
@@ -137,7 +140,7 @@ struct NamelessGuest {
                 """
             ]
         case .locked:
-            ["if no task runs for it, run `\(guest.kind == .lxc ? "pct" : "qm") unlock \(vmid)`"]
+            ["if no task runs for it, run `\(program) unlock \(vmid.number)`"]
         case .taken where nameless.isDisplaced: [Remedy(guest.renumbering)]
         case .taken: [renaming("rename it in Proxmox")]
         case .noUsableName where guest.name == nil: [renaming("give it a name in Proxmox")]

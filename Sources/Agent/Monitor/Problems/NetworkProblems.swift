@@ -13,7 +13,7 @@ extension ReplicatedState {
         hasAPI: Bool, settledSeconds: UInt64
     ) -> (problems: [Problem], isUnsettled: Bool) {
         let drifts = guestsThatMayDrift.filter { $0.goneAtSeconds == nil }.flatMap { entry in
-            entry.guest.networkDrift(on: links[entry.guest.node]).map { (entry, $0) }
+            entry.guest.networkDrift(on: links[entry.guest.host]).map { (entry, $0) }
         }
         let settled = drifts.filter { $0.0.derivedAtSeconds <= settledSeconds }
         let drift = mutes.split(settled.map { ($0.0.guest.id, $0.1) }, .networkDrift) {
@@ -43,7 +43,7 @@ extension ReplicatedState {
 
     /// Notices about hosts on which network changes made in Proxmox are not applied yet.
     private var pendingProblems: [Problem] {
-        let names = links.values.filter(\.hasPendingChanges).map(\.node).sorted()
+        let names = links.filter(\.value.hasPendingChanges).keys.sorted().map(\.description)
         return mutes.split(names, .networkNotApplied).map(Problem.networkNotApplied)
     }
 

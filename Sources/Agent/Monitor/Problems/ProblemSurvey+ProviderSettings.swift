@@ -2,6 +2,7 @@ import AgentStatus
 import ClusterMembership
 import ClusterState
 import ConfigurationFiles
+import Inventory
 import NodeEnrolment
 import Problems
 import StateStorage
@@ -37,7 +38,8 @@ extension ProblemSurvey {
         }
         let silent = cluster.silentMembers.filter { $0.value >= Self.doubt }
         let others = await store.read(\.memberList).filter {
-            $0.kind == .full && $0.node != cluster.identity.node && silent[$0.node] == nil
+            $0.kind == .full && $0.node != cluster.identity.node
+                && $0.host.site == cluster.host.site && silent[$0.node] == nil
         }
         return await others.concurrentMap { member -> Problem? in
             let keys = await cluster.answer(of: member, to: PeerRequest.providers.octets)

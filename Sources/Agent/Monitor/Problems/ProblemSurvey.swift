@@ -154,9 +154,9 @@ package struct ProblemSurvey: Sendable {
         }
         if let cluster {
             let configuration = cluster.configuration
-            let node = cluster.nodeName
+            let host = cluster.host
             problems.append(
-                await store.read { NameServerCheck.problem($0, configuration, node: node) })
+                await store.read { NameServerCheck.problem($0, configuration, on: host) })
         }
         return problems.compactMap(\.self)
     }

@@ -122,7 +122,7 @@ package struct AddressAdvice: Sendable {
     func unknownPool(in state: ReplicatedState, mayRead: Bool) -> ControlError? {
         let pool = known.network.pool
         let conflict = AddressConflict(.unknownPool)
-        if let zone = state.sdn.layout.zoneWithDHCP(of: known.network) {
+        if let zone = state.sdnLayout.zoneWithDHCP(of: known.network) {
             // Without a range, Proxmox gives a new guest the lowest address that its IPAM lacks.
             return .addressConflict(
                 "the SDN zone \(zone.name) has DHCP and \(pool) has no DHCP range, so Proxmox may "

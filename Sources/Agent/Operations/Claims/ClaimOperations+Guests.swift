@@ -7,9 +7,9 @@ import StateStorage
 /// Claims that are for a certain guest.
 extension ClaimOperations {
     /// The guest that a request names; `nil` if it names none.
-    func claimedGuest(of request: AddressClaimRequest) -> ClaimedGuest? {
+    func claimedGuest(of request: AddressClaimRequest, at site: SiteID) -> ClaimedGuest? {
         guard request.name != nil || request.vmid != nil else { return nil }
-        return ClaimedGuest(vmid: request.vmid, name: request.name)
+        return ClaimedGuest(number: request.vmid, name: request.name, at: site)
     }
 
     /// Checks the caller's rights and returns the request to submit. Whoever may change a guest's
@@ -27,12 +27,16 @@ extension ClaimOperations {
             return wanted
         }
         let vmid = resident.guest.id.vmid
-        guard RemoteCaller.current?.mayChangeNetwork(ofGuest: vmid) ?? true else {
+        // A login's privileges are those at this host's Proxmox, which may have the same VMID.
+        let isPermitted = RemoteCaller.current.map {
+            vmid.site == store.site && $0.mayChangeNetwork(ofGuest: vmid.number)
+        }
+        guard isPermitted ?? true else {
             // By number, the claim is refused like any other for an address in use.
             guard wanted.isAutomatic else { return wanted }
             throw .notPermitted(
                 "guest \(vmid) has an address in \(wanted.pool), and only those who have "
-                    + "VM.Config.Network on /vms/\(vmid) may claim it",
+                    + "VM.Config.Network on /vms/\(vmid.number) may claim it",
                 remedy: "give the token that privilege, or leave vmid out to get a new address")
         }
         if wanted.isAutomatic, objection != nil {
@@ -40,7 +44,7 @@ extension ClaimOperations {
             return wanted
         }
         var request = wanted.with(strategy: .exactly(resident.address))
-        request.guest = wanted.guest ?? ClaimedGuest(name: resident.guest.name)
+        request.guest = wanted.guest ?? ClaimedGuest(name: resident.guest.name, at: wanted.site)
         request.guest?.matchedVMID = vmid
         request.takeoverVMID = vmid
         return request
@@ -52,13 +56,14 @@ extension ClaimOperations {
         let isClaimed = refusal.reason == .held
         var conflict = AddressConflict(isClaimed ? .held : .inUse, holder: refusal.holder)
         let guest = await store.read { state in
-            let vmid: UInt32? =
+            let vmid: VMID? =
                 if case .inUse(let vmid) = refusal { vmid } else {
                     address.flatMap { state.guests(using: $0).first }?.vmid
                 }
             return vmid.flatMap { state.guest(numbered: $0) }?.guest
         }
-        conflict.vmid = guest?.id.vmid
+        conflict.vmid = guest?.id.vmid.number
+        conflict.site = guest?.id.site.key
         conflict.guestName = guest?.name
         if guest != nil, let pool = request?.pool, let address {
             conflict.guestSettings = await advice(in: pool).settings(at: address.address, in: pool)

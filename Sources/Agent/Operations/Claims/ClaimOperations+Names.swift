@@ -19,12 +19,13 @@ extension ClaimOperations {
             guard vmid == nil, table.existingGuest(requestedBy: request) == nil,
                 !table.isAddress(request.explicitAddress, behindGuestCalled: name)
             else { return nil }
-            return table.existingGuests(named: name, in: pool).first
+            return table.existingGuests(named: name, in: pool, at: request.site).first
         }
         guard let guest = user?.guest, let address = user?.address else { return }
         var conflict = AddressConflict(.inUse, holder: mayRead ? "guest \(guest.id)" : nil)
         if mayRead {
-            conflict.vmid = guest.id.vmid
+            conflict.vmid = guest.id.vmid.number
+            conflict.site = guest.id.site.key
             conflict.guestName = guest.name
         }
         throw .addressConflict(
@@ -42,7 +43,7 @@ extension ClaimOperations {
         var answer = granted
         answer.namesake = await namesake(of: request)
         // The guest with the request's VMID has a warning of its own.
-        if let namesake = answer.namesake, (request.guest?.vmid ?? 0) != namesake.vmid {
+        if let namesake = answer.namesake, (request.guest?.vmid?.number ?? 0) != namesake.vmid {
             answer.warning = namesake.warning + (answer.warning.map { "; \($0)" } ?? "")
         }
         return answer
@@ -60,13 +61,13 @@ extension ClaimOperations {
             guard table.existingGuest(forKeyOf: request) == nil,
                 !table.isAddress(address, behindGuestCalled: name)
             else { return nil }
-            return table.existingGuests(named: name, in: pool).first {
+            return table.existingGuests(named: name, in: pool, at: request.site).first {
                 $0.guest.runState == .running
             }
         }
         guard let resident else { return nil }
         return Namesake(
-            name: name, vmid: mayRead ? resident.guest.id.vmid : nil,
+            name: name, vmid: mayRead ? resident.guest.id.vmid.number : nil,
             address: mayRead ? "\(resident.address)" : nil)
     }
 }

@@ -60,11 +60,13 @@ struct ClaimOperations: Sendable {
         let key = try key(request.holder, isID: request.id != nil, of: nil)
         let pool = await present(named, for: key)
         let user = RemoteCaller.current.flatMap { $0.user.hasToken ? $0.user.name : nil }
-        let guest = claimedGuest(of: request)
+        let site = try await store.site(named: request.site)
+        let guest = claimedGuest(of: request, at: site)
         let follows = request.followGuest ?? (user != nil || request.id != nil || guest != nil)
         var claim = ClaimRequest(
             pool: pool, key: key, range: range, strategy: strategy, lifeSeconds: request.ttlSeconds,
             followsGuest: follows)
+        claim.site = site
         claim.guest = guest
         claim.requestingUser = request.id != nil ? user : nil
         try await store.awaitUpgrade()
@@ -320,6 +322,7 @@ extension AddressClaim {
         user = claim.user
         if case .id = claim.key { isId = true }
         name = claim.guest?.name
-        vmid = claim.guest.flatMap { $0.vmid ?? $0.matchedVMID }
+        vmid = claim.guest.flatMap { $0.vmid ?? $0.matchedVMID }?.number
+        site = claim.guest?.site.key
     }
 }

@@ -21,7 +21,9 @@ struct GuestDepartures: Sendable {
     func resolve(_ conflict: AddressConflict, in pool: ClaimPool, range: AddressRange?) async
         -> Bool
     {
-        if let vmid = conflict.vmid { return await hasLeft(vmid) }
+        if let number = conflict.vmid {
+            return await hasLeft(VMID(number, key: conflict.site))
+        }
         guard conflict.reason == .subnetFull else { return false }
         let stopped = await store.read { state in
             state.guests.values.filter { entry in
@@ -42,12 +44,13 @@ struct GuestDepartures: Sendable {
     }
 
     /// Whether this guest is gone. The state then knows that.
-    func hasLeft(_ vmid: UInt32) async -> Bool {
+    func hasLeft(_ vmid: VMID) async -> Bool {
         guard let entry = await store.read({ $0.guest(numbered: vmid) }), !entry.isMissing else {
             return false
         }
         let guest = entry.guest
-        let exists = await exists(guest)
+        // This host's Proxmox would call every guest of another site gone.
+        let exists = vmid.site == store.site ? await exists(guest) : nil
         guard exists == false || exists == nil && guest.runState == .stopped else { return false }
         async let _ = exists == false ? collectNow() : nil
         return await store.stateStore.wait(

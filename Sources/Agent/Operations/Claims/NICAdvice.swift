@@ -23,7 +23,7 @@ extension NICProposal.Question {
                 !state.addressTable.isOnProxmox(ScopedAddress($0, in: pool.routingDomain))
             } ?? false
         hosts = state.links.sorted { $0.key < $1.key }.map(\.value)
-        hasAllHosts = state.hosts.allSatisfy { state.links[$0.name] != nil }
+        hasAllHosts = state.hosts.allSatisfy { state.links[$0.id] != nil }
     }
 }
 

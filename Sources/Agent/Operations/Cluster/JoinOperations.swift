@@ -127,7 +127,7 @@ struct JoinOperations: Sendable {
         let pending = try cluster.openJoin.withLock { open in
             if let open, open.token == token.text { return open.pending }
             let pending = try enrolment.begin(
-                token: token, name: cluster.nodeName, role: configuration.cluster.role,
+                token: token, name: cluster.host.name, role: configuration.cluster.role,
                 addresses: try configuration.cluster.memberAddresses(), nowSeconds: now)
             open = (token.text, pending)
             return pending

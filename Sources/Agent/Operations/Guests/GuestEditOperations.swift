@@ -22,7 +22,7 @@ struct GuestEditOperations: Sendable {
     }
 
     func set(_ request: GuestSetRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, plan: Self.planSet)
+        try await editor.run(editor.store.withSite(request), plan: Self.planSet)
     }
 
     private static func planSet(_ request: GuestSetRequest, _ state: ReplicatedState)
@@ -33,7 +33,7 @@ struct GuestEditOperations: Sendable {
         else {
             throw .invalid("no change was given", remedy: "give a name, an alias or an address")
         }
-        let entry = try state.editableGuest(request.vmid)
+        let entry = try state.editableGuest(request.id)
         var new = entry.guest.overrides
         if let name = request.name {
             try ControlError.refusePlaceholder(name, as: "name")
@@ -80,17 +80,17 @@ struct GuestEditOperations: Sendable {
     private static func clearing(_ option: String, _ request: GuestSetRequest) -> String {
         commandAdvice(
             onPage: "press Remove on the guest's page",
-            "run pipamctl guest unset \(request.vmid) \(option)")
+            "run pipamctl guest unset \(request.id) \(option)")
     }
 
     func unset(_ request: GuestUnsetRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, plan: Self.planUnset)
+        try await editor.run(editor.store.withSite(request), plan: Self.planUnset)
     }
 
     private static func planUnset(_ request: GuestUnsetRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<EditAnswer>
     {
-        let entry = try state.editableGuest(request.vmid)
+        let entry = try state.editableGuest(request.id)
         var new = entry.guest.overrides
         let isAll =
             !request.name && !request.addresses && !request.aliases && request.onlyAliases.isEmpty
@@ -106,9 +106,9 @@ struct GuestEditOperations: Sendable {
                 [alias.lowercased()] + published.filter { $0.name == DomainName(alias) }.map(\.text)
             guard entry.guest.overrides.aliases.contains(where: texts.contains) else {
                 throw .notFound(
-                    "no alias \(alias) is set for guest \(request.vmid)",
+                    "no alias \(alias) is set for guest \(request.id)",
                     remedy: commandHint(
-                        "pipamctl guest show \(request.vmid) says where each name is from"))
+                        "pipamctl guest show \(request.id) says where each name is from"))
             }
             new.aliases.removeAll(where: texts.contains)
         }
@@ -129,7 +129,8 @@ struct GuestEditOperations: Sendable {
     func hide(_ request: GuestHideRequest) async throws(ControlError)
         -> GuestHideAnswer
     {
-        try await editor.run(request) { request, state throws(ControlError) in
+        try await editor.run(editor.store.withSite(request)) {
+            request, state throws(ControlError) in
             try Self.plan(request, isHidden: true, state)
         }
     }
@@ -137,7 +138,8 @@ struct GuestEditOperations: Sendable {
     func unhide(_ request: GuestHideRequest) async throws(ControlError)
         -> GuestHideAnswer
     {
-        try await editor.run(request) { request, state throws(ControlError) in
+        try await editor.run(editor.store.withSite(request)) {
+            request, state throws(ControlError) in
             try Self.plan(request, isHidden: false, state)
         }
     }
@@ -145,9 +147,9 @@ struct GuestEditOperations: Sendable {
     private static func plan(_ request: GuestHideRequest, isHidden: Bool, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<GuestHideAnswer>
     {
-        let vmid = request.vmid
+        let vmid = request.id
         let comment = request.comment ?? ""
-        guard let id = state.guests.keys.filter({ $0.vmid == vmid }).max() else {
+        guard let id = state.guest(numbered: vmid)?.guest.id else {
             throw .notFound(
                 "no guest \(vmid) is known",
                 remedy: commandHint("pipamctl guest list shows the guests and their VMIDs"))
@@ -172,19 +174,21 @@ struct GuestEditOperations: Sendable {
     }
 
     func forget(_ request: ForgetRequest) async throws(ControlError) -> EditAnswer {
-        try await editor.run(request, plan: Self.planForget)
+        var request = request
+        request.site = try await editor.store.site(named: request.site).key
+        return try await editor.run(request, plan: Self.planForget)
     }
 
     private static func planForget(_ request: ForgetRequest, _ state: ReplicatedState)
         throws(ControlError) -> PlannedEdit<EditAnswer>
     {
-        if let host = request.host {
+        let site = SiteID(key: request.site)
+        if let host = request.host.map({ HostID($0, usual: site) }) {
             return try PlannedEdit(.forget(guests(ofFormer: host, request.vmid, state)), in: state)
         }
-        let missing = state.guests.filter { id, entry in
-            entry.isMissing && (request.vmid ?? id.vmid) == id.vmid
-        }
-        if let vmid = request.vmid, missing.isEmpty {
+        let vmid = request.vmid.map { VMID($0, at: site) }
+        let missing = state.guests.filter { $1.isMissing && (vmid ?? $0.vmid) == $0.vmid }
+        if let vmid, missing.isEmpty {
             throw .notFound(
                 "pipam does not wait for a guest \(vmid)",
                 remedy: """
@@ -196,15 +200,17 @@ struct GuestEditOperations: Sendable {
     }
 
     /// The guests of a host that is gone, or the one with this VMID.
-    private static func guests(ofFormer host: String, _ vmid: UInt32?, _ state: ReplicatedState)
+    private static func guests(ofFormer host: HostID, _ number: UInt32?, _ state: ReplicatedState)
         throws(ControlError) -> [GuestID]
     {
-        guard state.member(named: host) == nil else {
+        guard state.member(on: host) == nil else {
             throw .conflict(
                 "\(host) is still a member of the pipam cluster",
                 remedy: "if it is gone for good, run pipamctl cluster remove \(host) first")
         }
-        let ids = state.guests.filter { $1.guest.node == host && (vmid ?? $0.vmid) == $0.vmid }.keys
+        let ids = state.guests.filter {
+            $1.guest.host == host && (number ?? $0.vmid.number) == $0.vmid.number
+        }.keys
         guard !ids.isEmpty else {
             throw .notFound(
                 "pipam knows no such guest of a host \(host)",
@@ -220,7 +226,7 @@ struct GuestEditOperations: Sendable {
 }
 
 extension ReplicatedState {
-    fileprivate func editableGuest(_ vmid: UInt32) throws(ControlError) -> GuestEntry {
+    fileprivate func editableGuest(_ vmid: VMID) throws(ControlError) -> GuestEntry {
         guard let entry = guest(numbered: vmid), entry.goneAtSeconds == nil || entry.isMissing
         else {
             throw .notFound(

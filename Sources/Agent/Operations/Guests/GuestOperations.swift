@@ -54,7 +54,8 @@ struct GuestOperations: Sendable {
         return GuestListAnswer(index: state.index, guests: guests)
     }
 
-    func show(_ vmid: UInt32) async throws(ControlError) -> GuestAnswer {
+    func show(_ request: GuestLookup) async throws(ControlError) -> GuestAnswer {
+        let vmid = try await store.withSite(request).id
         let state = await store.state
         guard let entry = state.guest(numbered: vmid),
             let status = state.publicationStatus(of: entry.guest.id)
@@ -91,37 +92,39 @@ struct GuestOperations: Sendable {
     /// Asks the guest's host, which alone knows its address tags.
     private func addressTags(of guest: Guest, among members: [Member]) async -> AddressTagsAnswer? {
         guard let isOn = files?.loaded.configuration.writesAddressTags else { return nil }
-        var answer = parts.current.addressTags[guest.id.vmid]
-        if guest.node != peers.nodeName, !ControlForwarding.isUnderWay,
-            let host = members.first(where: { $0.name == guest.node && $0.successor == nil })
+        let isOwnSite = guest.id.site == store.site
+        var answer = isOwnSite ? parts.current.addressTags[guest.id.vmid.number] : nil
+        if "\(guest.host)" != peers.nodeName, !ControlForwarding.isUnderWay,
+            let host = members.first(where: { $0.host == guest.host && $0.successor == nil })
         {
-            let call = GuestAPI.show(guest.id.vmid)
+            let call = GuestAPI.show(.init(guest.id.vmid))
             answer = try? await peers.ask(host, call, within: .seconds(2))?.addressTags
         }
         guard isOn, answer == nil else { return answer }
-        return AddressTagsAnswer(tags: nil, reason: "pipam on \(guest.node) has not reported them")
+        return AddressTagsAnswer(tags: nil, reason: "pipam on \(guest.host) has not reported them")
     }
 
     /// The chosen guests as a dynamic inventory for Ansible.
-    func inventory(_ choice: GuestChoice) async -> AnsibleInventory {
-        AnsibleInventory(await namedGuests(choice))
+    func inventory(_ choice: GuestChoice) async throws(ControlError) -> AnsibleInventory {
+        AnsibleInventory(try await namedGuests(choice))
     }
 
-    func targets(_ choice: GuestChoice) async -> [PrometheusTarget] {
-        await namedGuests(choice).filter { $0.status == "running" }.map {
+    func targets(_ choice: GuestChoice) async throws(ControlError) -> [PrometheusTarget] {
+        try await namedGuests(choice).filter { $0.status == "running" }.map {
             PrometheusTarget($0, port: choice.port)
         }
     }
 
     /// The guests that have a name, sorted by VMID.
-    private func namedGuests(_ choice: GuestChoice) async -> [NamedGuest] {
+    private func namedGuests(_ choice: GuestChoice) async throws(ControlError) -> [NamedGuest] {
+        let site = choice.site == nil ? nil : try await store.site(named: choice.site)
         let filter = GuestFilter(
             onlyTags: choice.tag.map { [$0] } ?? [], onlyPools: choice.pool.map { [$0] } ?? [])
         let state = await store.state
         let labels = choice.includesUnnamed ? state.singleLabels : []
         return state.guests.values.compactMap { entry -> NamedGuest? in
             let guest = entry.guest
-            guard filter.objection(to: guest) == nil,
+            guard filter.objection(to: guest) == nil, (site ?? guest.id.site) == guest.id.site,
                 let (address, name) = state.primaryAddress(of: guest.id),
                 name != nil || choice.includesUnnamed
             else { return nil }
@@ -131,7 +134,7 @@ struct GuestOperations: Sendable {
             var shown = NamedGuest(
                 vmid: guest.id.vmid,
                 name: name.map(\.undotted) ?? label
-                    ?? "guest_\(guest.id.vmid)", address: "\(address)")
+                    ?? "guest_\(guest.id.vmid)".replacing(":", with: "_"), address: "\(address)")
             shown.type = guest.kind.rawValue
             shown.node = guest.node
             shown.status = guest.runState.rawValue

@@ -45,7 +45,7 @@ struct GuestView {
     }
 
     private var interfaces: [GuestAnswer.Interface] {
-        let drifts = guest.networkDrift(on: state.links[guest.node])
+        let drifts = guest.networkDrift(on: state.links[guest.host])
         var validator = HeardAddressValidator(state)
         return guest.interfaces.map { interface in
             var shown = GuestAnswer.Interface(

@@ -110,7 +110,7 @@ extension OutputReport.GuestLine {
     fileprivate init(
         _ guest: Guest, _ publication: ReplicatedState.PublicationStatus, in zones: ZoneSet
     ) {
-        vmid = guest.id.vmid
+        vmid = guest.id.vmid.number
         type = guest.kind.rawValue
         node = guest.node
         status = guest.runState.rawValue

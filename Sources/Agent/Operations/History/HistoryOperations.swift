@@ -30,6 +30,11 @@ struct HistoryOperations: Sendable {
                 remedy: "try again once it has joined a pipam cluster; pipamctl status says "
                     + "what it waits for")
         }
+        var query = query
+        // A bare VMID is of this host's site, also for the other members that are asked.
+        if let vmid = query.about.flatMap({ VMID($0, usual: store.site) }), vmid.site != .lone {
+            query.about = "\(vmid)"
+        }
         let ends = ContinuousClock.now + Self.timeout
         while true {
             let answer = try await ownHistory(query, log)
@@ -120,13 +125,14 @@ extension HistorySubject {
     fileprivate init(_ text: String, in state: ReplicatedState) {
         let name = TypedName(text)
         let isZone = DomainName(text).map { state.zones.zones[$0] != nil } ?? false
-        let isShort = UInt32(text) == nil && !text.contains(".") && !isZone
+        let isShort = VMID(text) == nil && !text.contains(".") && !isZone
         let guests = name.guests(in: state).filter {
             isShort || state.guests[$0]?.guest.name?.lowercased() == text.lowercased()
         }
         let entries = isShort && guests.isEmpty ? name.entries(in: state) : []
         let whole = entries.compactMap(\.name).filter(name.matches).min()
-        self.init(text, guests: guests.map(\.vmid), whole: whole?.description)
+        self.init(
+            text, guests: guests.map(\.vmid), whole: whole?.description, home: state.sites.home)
     }
 }
 

@@ -13,23 +13,23 @@ struct HostOperations: Sendable {
     var routes: [Route] { [Route(HostAPI.list, list), Route(HostAPI.topology, topology)] }
 
     func topology(_ query: TopologyQuery) async throws(ControlError) -> TopologyAnswer {
-        let node = query.node
+        let chosen = query.node.map { HostID($0, usual: store.site) }
         let state = await store.state
-        let names = Set(state.hosts.map(\.name)).union(state.links.keys)
-            .union(state.guests.values.filter { $0.goneAtSeconds == nil }.map(\.guest.node))
-        if let node, !names.contains(node) {
-            throw .notFound(
-                "no host \(node) is known",
-                remedy: commandHint("pipamctl topology without a name lists all hosts"))
-        }
         let guests = Dictionary(
             grouping: state.guests.values.filter { $0.goneAtSeconds == nil }.map(\.guest),
-            by: \.node)
-        let hosts = names.sorted().filter { node == nil || $0 == node }.map { name in
-            TopologyAnswer.Host(name, state.links[name], guests[name] ?? [])
+            by: \.host)
+        let known = Set(state.hosts.map(\.id)).union(state.links.keys).union(guests.keys)
+        if let chosen, !known.contains(chosen) {
+            throw .notFound(
+                "no host \(chosen) is known",
+                remedy: commandHint("pipamctl topology without a name lists all hosts"))
+        }
+        let hosts = known.sorted().filter { (chosen ?? $0) == $0 }.map { host in
+            TopologyAnswer.Host("\(host)", state.links[host], guests[host] ?? [])
         }
         let duplicates = state.duplicateAddresses.filter { duplicate in
-            node == nil || duplicate.holders.contains { state.guests[$0.guest]?.guest.node == node }
+            chosen == nil
+                || duplicate.holders.contains { state.guests[$0.guest]?.guest.host == chosen }
         }
         let whole = TopologyAnswer(
             index: state.index, hosts: hosts,
@@ -42,7 +42,8 @@ struct HostOperations: Sendable {
         return await store.read { state in
             var hosts: [String: HostListAnswer.Host] = [:]
             for host in state.hosts {
-                hosts[host.name, default: .init(name: host.name)].addresses = host.addresses.map(
+                let name = "\(host.id)"
+                hosts[name, default: .init(name: name)].addresses = host.addresses.map(
                     \.description)
             }
             for member in state.memberList where member.successor == nil {
@@ -52,7 +53,8 @@ struct HostOperations: Sendable {
                 hosts[member.name]?.state = seen
             }
             for entry in state.guests.values where entry.goneAtSeconds == nil {
-                hosts[entry.guest.node, default: .init(name: entry.guest.node)].guests += 1
+                let name = "\(entry.guest.host)"
+                hosts[name, default: .init(name: name)].guests += 1
             }
             return HostListAnswer(
                 index: state.index, hosts: hosts.values.sorted { $0.name < $1.name })

@@ -32,11 +32,10 @@ final class ListSelection {
             }
         }
         vlanNetworks = PrefixIndex(inVLAN.map(\.network))
-        let host = filter.host?.asciiLowercased
-        let linked = state.links.values.filter { $0.node.asciiLowercased == host }
+        let linked = state.links.filter { filter.selects($0.key) }.values
             .flatMap(\.links).flatMap(\.addresses).map(\.address)
         hostAddresses = Set(
-            state.hosts.filter { $0.name.asciiLowercased == host }.flatMap(\.addresses) + linked)
+            state.hosts.filter { filter.selects($0.id) }.flatMap(\.addresses) + linked)
     }
 
     func admits(_ entry: GuestEntry) -> Bool {
@@ -65,7 +64,7 @@ final class ListSelection {
         }
         guard !hasGuest else { return true }
         guard filter.tag == nil, filter.pool == nil, filter.state?.isOfGuests != true,
-            filter.host == nil || addresses.contains(where: { hostAddresses.contains($0.address) })
+            !filter.namesHosts || addresses.contains(where: { hostAddresses.contains($0.address) })
         else { return false }
         let isInVLAN =
             guests.isEmpty && addresses.contains { !vlanNetworks.containing($0).isEmpty }
@@ -77,7 +76,7 @@ final class ListSelection {
         let tags = (guest.tags + guest.settings.tags).map(\.asciiLowercased)
         let pools = GuestFilter(onlyPools: filter.pool.map { [$0] } ?? [])
         let vlans = interfaces.map { $0.vlan.map { Int($0.number) } }
-        guard filter.host.map({ $0.asciiLowercased == guest.node.asciiLowercased }) ?? true,
+        guard !filter.namesHosts || filter.selects(guest.host),
             filter.tag.map({ tags.contains($0.asciiLowercased) }) ?? true,
             pools.objection(to: guest) == nil, filter.vlan == nil || vlans.contains(filter.vlan)
         else { return false }
@@ -132,7 +131,8 @@ extension ListSelection {
             let target = record.type == "CNAME" ? aliases.end(of: name) : name
             var ids =
                 address != nil || record.type == "CNAME" ? state.zones.guests(claiming: target) : []
-            if let entry = record.guest.flatMap(state.guest(numbered:)) {
+            let vmid = record.guest.map { VMID($0, key: record.site) }
+            if let entry = vmid.flatMap(state.guest(numbered:)) {
                 ids.insert(entry.guest.id)
             }
             var guests = ids.filter(state.hasName).compactMap { state.guests[$0] }
@@ -144,5 +144,17 @@ extension ListSelection {
             guests.removeAll { !$0.addressStamps.keys.contains { $0.address == address } }
             return admits([ScopedAddress(address)], of: guests)
         }
+    }
+}
+
+extension ListFilter {
+    fileprivate var namesHosts: Bool { host != nil || site != nil }
+
+    /// Whether the filter names this host or its site, and no other.
+    fileprivate func selects(_ id: HostID) -> Bool {
+        let wanted = host.map { HostID($0, usual: id.site) } ?? id
+        return namesHosts && wanted.site == id.site
+            && wanted.name.asciiLowercased == id.name.asciiLowercased
+            && (site?.asciiLowercased ?? id.site.name) == id.site.name
     }
 }

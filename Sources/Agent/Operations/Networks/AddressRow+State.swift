@@ -62,20 +62,25 @@ extension AddressRow {
 }
 
 extension AddressHolder {
+    private mutating func refer(to guest: VMID) {
+        vmid = guest.number
+        site = guest.site.key
+    }
+
     fileprivate init(
         _ use: AddressUse, at address: ScopedAddress, in state: borrowing ReplicatedState,
         showsKey: Bool = true
     ) {
         switch use.usedBy {
-        case .host(let name): self.init(.host, name: name, evidence: "a Proxmox host")
-        case .otherHostLink(let name): self.init(.host, name: name, evidence: "a host's other link")
+        case .host(let host): self.init(.host, name: "\(host)", evidence: "a Proxmox host")
+        case .otherHostLink(let host):
+            self.init(.host, name: "\(host)", evidence: "a host's other link")
         case .guest(let id, let key, let mac, let origin):
             let entry = state.guests[id]
-            self.init(
-                .guest, name: entry.map { $0.guest.name ?? $0.guest.syntheticName } ?? "\(id)",
-                evidence: origin.sentence
-                    + (use.beginsAtNextStart ? ", from its next start on" : ""))
-            vmid = id.vmid
+            let name = entry.map { $0.guest.name ?? $0.guest.syntheticName } ?? "\(id)"
+            let since = use.beginsAtNextStart ? ", from its next start on" : ""
+            self.init(.guest, name: name, evidence: origin.sentence + since)
+            refer(to: id.vmid)
             interface = key
             self.mac = mac?.description
             status = entry?.statusWord
@@ -117,7 +122,7 @@ extension AddressHolder {
         case .behind(let id, let key, let seen):
             let name = state.guests[id]?.guest.name ?? "\(id)"
             self.init(.device, name: "behind \(name)", evidence: "seen on \(key) of guest \(id)")
-            vmid = id.vmid
+            refer(to: id.vmid)
             interface = key
             let nic = state.guests[id]?.guest.interfaces.first { $0.key == key }
             mac = (seen?.mac ?? nic?.mac)?.description

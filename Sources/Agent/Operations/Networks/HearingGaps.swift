@@ -29,7 +29,7 @@ struct HearingGaps {
         guard known.network.prefix.network.isIPv4 else {
             return ["on any host: it listens for ARP, which IPv6 does not use"]
         }
-        let nodes = Set(state.hosts.map(\.name)).union(state.links.keys).sorted().filter { node in
+        let nodes = Set(state.hosts.map(\.id)).union(state.links.keys).sorted().filter { node in
             state.links[node].map { host in known.guestPorts.contains { host[$0.bridge] != nil } }
                 ?? true
         }
@@ -40,12 +40,14 @@ struct HearingGaps {
             return ["on any host: none has \(known.network.bridges.joined(separator: " or "))"]
         }
         return Dictionary(grouping: nodes, by: cause).compactMap { cause, nodes in
-            cause.map { "on \(nodes.joined(separator: ", ")): \($0)" }
+            cause.map { "on \(nodes.map(\.description).joined(separator: ", ")): \($0)" }
         }.sorted()
     }
 
-    private func cause(on node: String) -> String? {
-        guard !down.contains(node) else { return "its agent is down; see pipamctl cluster members" }
+    private func cause(on node: HostID) -> String? {
+        guard !down.contains("\(node)") else {
+            return "its agent is down; see pipamctl cluster members"
+        }
         guard let host = state.links[node] else {
             return "no pipam-observer has reported from there"
         }

@@ -16,7 +16,7 @@ struct NetworkEdit {
         self.request = request
         self.state = state
         networks = NetworkResolver(state, file: file)
-        given = state.configuredSettings.withRoutingDomains(from: state.sdn.layout)
+        given = state.configuredSettings.withRoutingDomains(from: state.sdnLayout)
     }
 
     /// The path of the settings file, for messages.
@@ -37,7 +37,7 @@ struct NetworkEdit {
         var new = AddedNetwork(network)
         try new.apply(request)
         if request.routingDomain == nil {
-            new.network.routingDomain = state.sdn.layout.routingDomain(of: new.network)
+            new.network.routingDomain = state.sdnLayout.routingDomain(of: new.network)
         }
         let amendment = networks.configured(new.network.pool).command.flatMap {
             $0.network.isAmendment && ($0.network.name ?? request.network) == request.network
@@ -67,9 +67,9 @@ struct NetworkEdit {
         }
         try new.apply(request)
         let domain = former.network.routingDomain
-        let placed = state.sdn.layout.routingDomain(of: former.network)
+        let placed = state.sdnLayout.routingDomain(of: former.network)
         if request.routingDomain == nil, [.global, placed].contains(domain) {
-            new.network.routingDomain = state.sdn.layout.routingDomain(of: new.network)
+            new.network.routingDomain = state.sdnLayout.routingDomain(of: new.network)
         }
         try checkSections(against: new)
         try settleNames(of: &new, formerly: former.network.pool)
@@ -198,8 +198,8 @@ struct NetworkEdit {
         for field in request.fields where new.text(of: field) != nil {
             moved.copy(field, from: new)
         }
-        let before = state.sdn.layout.routingDomain(of: known.network)
-        let after = state.sdn.layout.routingDomain(of: moved)
+        let before = state.sdnLayout.routingDomain(of: known.network)
+        let after = state.sdnLayout.routingDomain(of: moved)
         let wanted =
             try request.routingDomain.map(RoutingDomain.checked) ?? (before == after ? nil : after)
         guard let wanted, wanted != new.routingDomain else { return }

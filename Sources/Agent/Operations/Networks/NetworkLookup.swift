@@ -29,8 +29,9 @@ extension ControlStore {
         try await read { state throws(ControlError) in try ClaimPool(text, domain, in: state) }
     }
 
-    /// The network that a filter names. Throws if there is none with that name.
+    /// The network that a filter names. Throws if that, or the filter's site, does not exist.
     func pool(of filter: ListFilter) async throws(ControlError) -> ClaimPool? {
+        _ = try await site(named: filter.site)
         guard let text = filter.network else { return nil }
         return try await pool(text, nil)
     }

@@ -157,7 +157,7 @@ struct ScanOperations: Sendable {
             let links = state.links
             return state.memberList.filter { member in
                 member.name != own && member.successor == nil
-                    && (links[member.name]?.links ?? []).flatMap(\.addresses).contains {
+                    && (links[member.host]?.links ?? []).flatMap(\.addresses).contains {
                         pool.subnet.contains($0.address) && $0.network.contains(pool.subnet)
                     }
             }

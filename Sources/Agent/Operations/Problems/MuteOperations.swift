@@ -59,6 +59,7 @@ struct MuteOperations: Sendable {
             standing: await survey.overview(thrift: 0).parts.problems.all.filter {
                 $0.code == code
             },
-            secondaries: (survey.counters.transfers()?.secondaries ?? []).map { "\($0.endpoint)" })
+            secondaries: (survey.counters.transfers()?.secondaries ?? []).map { "\($0.endpoint)" },
+            site: editor.store.site)
     }
 }

@@ -14,6 +14,8 @@ struct MutePlan: Sendable {
     /// This host's problems with that code.
     let standing: [Problem]
     let secondaries: [String]
+    /// The site that a VMID or a host without one means.
+    let site: SiteID
 
     func edit(_ request: MuteRequest, _ state: ReplicatedState) throws(ControlError)
         -> PlannedEdit<EditAnswer>
@@ -62,7 +64,8 @@ struct MutePlan: Sendable {
     private func heads(for subjects: Set<String>, in state: ReplicatedState) -> [String] {
         switch code.keyHead {
         case .cluster: [""]
-        case .host, .ownHost: Array(Set(state.hosts.map(\.name) + state.members.values.map(\.name)))
+        case .host, .ownHost:
+            Array(Set(state.hosts.map(\.id.description) + state.members.values.map(\.name)))
         case .guest: Set(guests(for: subjects, in: state)).map(\.description)
         case .zone: state.zones.zones.keys.map(\.description)
         case .provider: Array(state.providers.keys) + state.ipamLedgers.keys
@@ -74,7 +77,7 @@ struct MutePlan: Sendable {
 
     private func guests(for subjects: Set<String>, in state: ReplicatedState) -> [GuestID] {
         let meant = subjects.map { subject in
-            let numbered = UInt32(subject).flatMap(state.guest(numbered:))?.guest.id
+            let numbered = VMID(subject, usual: site).flatMap(state.guest(numbered:))?.guest.id
             let label = String(subject.prefix { $0 != "." })
             return numbered.map { [$0] } ?? Array(state.guestIndex.byLabel[label] ?? [])
         }
@@ -87,7 +90,11 @@ struct MutePlan: Sendable {
     /// What people may type for a key: its subject, one of its words, or its guest's name.
     private func spellings(of key: ProblemKey, in state: ReplicatedState) -> [String] {
         var words = [key.subject] + key.subject.split(separator: ",").map { String($0) }
-        if let name = UInt32(key.head).flatMap(state.guest(numbered:))?.guest.name,
+        // "100" and "pve" are short for those of this host's site.
+        if key.head.hasPrefix("\(site):") {
+            words += [key.subject, key.head].map { String($0.dropFirst(site.name.count + 1)) }
+        }
+        if let name = key.vmid.flatMap(state.guest(numbered:))?.guest.name,
             UInt32(name) == nil
         {
             words.append(name)

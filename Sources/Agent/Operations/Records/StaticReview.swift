@@ -10,7 +10,7 @@ struct StaticReview {
     let errors: [RecordFinding]
     let warnings: [RecordFinding]
     /// The VMIDs of the guests that would lose names, sorted.
-    let guests: [UInt32]
+    let guests: [VMID]
     /// The record sets that would take these names; empty if a new zone would.
     let taken: [RecordSetKey]
     /// The changes, without those that are in place already.

@@ -157,7 +157,7 @@ private struct Search {
     }
 
     /// The guests that match, and those that a matching CNAME record leads to; by VMID.
-    private var guests: Found<UInt32> {
+    private var guests: Found<VMID> {
         guard !pattern.octets.isEmpty else {
             return Set(state.guests.keys.lazy.map(\.vmid)).sorted().map { (.holder, $0) }
         }
@@ -182,7 +182,7 @@ private struct Search {
         .Match?
     {
         let guest = entry.guest
-        guard guest.id.vmid != pattern.vmid else { return .holder }
+        guard !pattern.matches(guest.id.vmid) else { return .holder }
         var best: SearchPattern.Match?
         func add(_ match: SearchPattern.Match?, isHolder: @autoclosure () -> Bool = false) {
             guard let match else { return }
@@ -217,14 +217,16 @@ private struct Search {
     /// The hosts that match by their name in Proxmox or in one of the zones.
     var hosts: Found<String> {
         guard !pattern.octets.isEmpty else { return [] }
-        let names = Set(state.hosts.map(\.name) + state.memberList.map(\.name))
+        let names = Set(state.hosts.map(\.id.description) + state.memberList.map(\.name))
         let domains = state.settings.naming.zones + state.settings.naming.mappings.map(\.domain)
         return Self.ranked(
             names.map { name in
+                let id = HostID(name, usual: .lone)
+                let label = state.hosts.first { $0.id == id }?.label ?? HostLabel(id.name)
                 let isExact = domains.contains { domain in
-                    HostLabel(name)?.name(in: domain).flatMap { pattern.match($0) } == .whole
+                    label?.name(in: domain).flatMap { pattern.match($0) } == .whole
                 }
-                let match = pattern.match(name)
+                let match = pattern.match(id.name) ?? pattern.match(name)
                 return (isExact || match == .whole ? .holder : match, name)
             })
     }
@@ -271,7 +273,7 @@ private struct Search {
         let matches = Dictionary(uniqueKeysWithValues: hosts.map { ($0.item, $0.match) })
         for host in state.hosts {
             found += host.addresses.map {
-                (matches[host.name].map { max($0, .whole) }, ScopedAddress($0))
+                (matches["\(host.id)"].map { max($0, .whole) }, ScopedAddress($0))
             }
         }
         return Self.ranked(found + devicesByHints)

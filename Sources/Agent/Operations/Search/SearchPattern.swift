@@ -16,7 +16,7 @@ struct SearchPattern: Sendable {
     let octets: [UInt8]
     /// The search text in lower case if it has non-ASCII letters; otherwise `nil`.
     private let international: String?
-    let vmid: UInt32?
+    private let vmid: VMID?
     let address: IPAddress?
     let network: CIDR?
     /// The hexadecimal digits of a MAC address or a part of one: their value, and how many.
@@ -30,7 +30,7 @@ struct SearchPattern: Sendable {
         if text.hasSuffix("."), text.contains(where: \.isLetter) { text.removeLast() }
         octets = Array(text.utf8)
         international = octets.allSatisfy { $0 < 0x80 } ? nil : text.lowercased()
-        vmid = UInt32(text)
+        vmid = VMID(String(text))
         address = IPAddress(text)
         network = CIDR(text)
         families = (
@@ -42,6 +42,11 @@ struct SearchPattern: Sendable {
         if !isOther, (4...12).contains(digits.count), digits.allSatisfy(\.isHexDigit) {
             macDigits = UInt64(digits, radix: 16).map { ($0, digits.count) }
         }
+    }
+
+    /// Whether the text is this VMID. A bare number finds the guests of all sites.
+    func matches(_ guest: VMID) -> Bool {
+        vmid?.number == guest.number && (vmid?.site == .lone || vmid?.site == guest.site)
     }
 
     /// Whether the pattern can match IP addresses.

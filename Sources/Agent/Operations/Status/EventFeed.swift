@@ -79,12 +79,12 @@ package struct EventFeed: Sendable {
         events.append(
             Event(
                 time: WallClock.nowSeconds(), kind: .problem, message: message, remedy: remedy,
-                guest: subject.guest,
+                guest: subject.guest.map { VMID($0, key: subject.site) },
                 provider: problem.code == .zoneBrake ? PlanQuery.ownProvider : subject.provider,
                 zone: subject.zone, code: problem.code.name))
     }
 
-    private static func sentences(_ body: Command.Body) -> [(String, guest: UInt32?)] {
+    private static func sentences(_ body: Command.Body) -> [(String, guest: VMID?)] {
         switch body {
         case .found(let id, _): [("cluster \(id) founded", nil)]
         case .configure: [("settings changed", nil)]
@@ -148,6 +148,7 @@ package struct EventFeed: Sendable {
         case .adopt(.request): [("a host asked for the leader's state", nil)]
         case .adopt(.finish): [("every host has the leader's state", nil)]
         case .restoreBackup: [("a backup restored", nil)]
+        case .addSite(let addition): [("site \(addition.site) added", nil)]
         case .turnClockBack: [("the cluster's time set back", nil)]
         }
     }
@@ -157,7 +158,7 @@ package struct EventFeed: Sendable {
         return "\(settlement.key) \(verb) its address of \(settlement.pool)"
     }
 
-    private static func sentences(_ edit: Edit) -> [(String, guest: UInt32?)] {
+    private static func sentences(_ edit: Edit) -> [(String, guest: VMID?)] {
         switch edit {
         case .guest(let edit): [("guest changed by the operator", edit.guest.vmid)]
         case .entries(let edit):
@@ -178,8 +179,8 @@ package struct EventFeed: Sendable {
     private static func sets(_ count: Int) -> String { Wording.count(count, "record set") }
 
     private static func each(
-        _ vmids: [UInt32], _ one: String, _ many: String
-    ) -> [(String, guest: UInt32?)] {
+        _ vmids: [VMID], _ one: String, _ many: String
+    ) -> [(String, guest: VMID?)] {
         vmids.count > namedGuests
             ? [("\(vmids.count) \(many)", nil)] : vmids.map { ("\(one)", $0) }
     }

@@ -134,9 +134,10 @@ struct LocalAgent: Sendable {
                         .record(report, for: request, atSeconds: WallClock.nowSeconds())
                 }
             }.map { ($0.0, Signal()) })
-        let source = try loaded.makeSource(cluster: cluster)
+        let source = try loaded.makeSource(site: stateStore.site)
         let proposer = GuestProposer(
-            GuestMerge(loaded.configuration, cluster: cluster, isOnce: true), stateStore: stateStore
+            GuestMerge(loaded.configuration, site: stateStore.site, isOnce: true),
+            stateStore: stateStore
         )
         self.settingsNote = settingsNote
         let token = loaded.configuration.proxmox.tokenSecret?.origin
@@ -190,7 +191,7 @@ struct LocalAgent: Sendable {
                 $0.problems = collection.problems
                 $0.lastSuccessSeconds = WallClock.nowSeconds()
             }
-            collection.completeHosts(from: await stateStore.read(\.hosts))
+            collection.completeHosts(from: await stateStore.read { $0.hosts(at: proposer.site) })
             let outcome = try await proposer.propose(
                 Observations(collection), assignment: .everything)
             parts.updateSource { $0.problems += outcome.problems }

@@ -25,7 +25,7 @@ package enum OneShot {
         let now = WallClock.nowSeconds()
         var state = ReplicatedState()
         _ = try state.apply(Command(.found(unfounded), atSeconds: now))
-        let source = try loaded.makeSource(cluster: state.cluster ?? unfounded)
+        let source = try loaded.makeSource(site: .lone)
         let (test, collection) = try await source.readOnce()
         test.cautions.forEach { warn("\($0.message); \($0.remedy)") }
         let notes = GuestNotesReader()
@@ -41,8 +41,8 @@ package enum OneShot {
             .configure(
                 ClusterSettings(loaded.configuration), ConfigureConditions(isApproved: true)),
             .reportHosts(collection.hosts),
-            .reportGuests(reports.filter { !latecomers.contains($0.guest.id.vmid) }),
-            .reportGuests(reports.filter { latecomers.contains($0.guest.id.vmid) }),
+            .reportGuests(reports.filter { !latecomers.contains($0.guest.id.vmid.number) }),
+            .reportGuests(reports.filter { latecomers.contains($0.guest.id.vmid.number) }),
             .reportGone(collection.gone),
         ] {
             _ = try state.apply(Command(body, atSeconds: now))
@@ -83,7 +83,7 @@ package enum OneShot {
         // A witness reads no guests and derives no names.
         if loaded.configuration.cluster.role == .full {
             if loaded.sourceProblem == nil, !loaded.isHostAlone {
-                _ = try loaded.makeSource(cluster: unfounded)
+                _ = try loaded.makeSource(site: .lone)
             }
             _ = try ClusterSettings(loaded.configuration).resolvedZones()
         }

@@ -13,18 +13,19 @@ final class ProxmoxPresence: Sendable {
 
     private let last = Mutex<(hosts: Set<String>, end: ContinuousClock.Instant)?>(nil)
 
-    /// Whether the guest's host still has its configuration; `nil` if that cannot be found out.
+    /// Whether the host of a guest at this site still has its configuration; `nil` if that cannot
+    /// be found out.
     func exists(_ guest: Guest, _ loaded: ConfigurationFile.Loaded) async -> Bool? {
-        guard let source = try? loaded.makeSource(cluster: guest.id.cluster) else { return nil }
+        guard let source = try? loaded.makeSource(site: guest.id.site) else { return nil }
         return await firstOf(within: Self.timeout) { await source.exists(GuestPlace(guest)) }
             .flatMap(\.self)
     }
 
     /// The names of the hosts that Proxmox sees online; empty if that cannot be found out.
-    func onlineHosts(_ loaded: ConfigurationFile.Loaded, cluster: ClusterID?) async -> Set<String> {
+    func onlineHosts(_ loaded: ConfigurationFile.Loaded, at site: SiteID) async -> Set<String> {
         if let hosts = ProxmoxFileSystem.hosts() { return Set(hosts.filter(\.value).keys) }
         if let last = last.withLock({ $0 }), last.end > .now { return last.hosts }
-        guard let cluster, let source = try? loaded.makeSource(cluster: cluster) else { return [] }
+        guard let source = try? loaded.makeSource(site: site) else { return [] }
         let found = await firstOf(within: Self.timeout) {
             Set((try? await source.onlineHosts()) ?? [])
         }

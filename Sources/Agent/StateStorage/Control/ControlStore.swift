@@ -1,5 +1,6 @@
 package import ClusterState
 package import Control
+package import Inventory
 
 /// The state store as operations use it: commands get the time of its clock, and failures are
 /// errors of the control API.
@@ -15,6 +16,30 @@ package struct ControlStore: Sendable {
     /// A copy of the state, for long reads. While it is held, the next command copies what it
     /// changes.
     package var state: ReplicatedState { get async { await stateStore.state } }
+
+    /// This host's site.
+    package var site: SiteID { stateStore.site }
+
+    /// The site that a request names, or else this host's.
+    package func site(named name: String?) async throws(ControlError) -> SiteID {
+        guard let name else { return site }
+        let sites = await read(\.sites)
+        if let site = SiteID(name), sites.contains(site) { return site }
+        throw .notFound(
+            "there is no site \(name)",
+            remedy: sites.others.isEmpty
+                ? "leave the site out, since this pipam has only one"
+                : "give one of these: \(sites.all.map(\.name).joined(separator: " "))")
+    }
+
+    /// The request with the site of its guest, also if it named none.
+    package func withSite<Request: GuestRequest>(_ request: Request) async throws(ControlError)
+        -> Request
+    {
+        var request = request
+        request.site = try await site(named: request.site).key
+        return request
+    }
 
     /// The leader as far as this node knows.
     package var lead: Lead { get async { await stateStore.lead } }

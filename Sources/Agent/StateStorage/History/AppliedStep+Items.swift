@@ -90,7 +90,7 @@ extension AppliedStep {
             .requestJoin, .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords,
             .importZone, .removeZone, .reverseZone, .publishZone, .unsignZone, .keepSecret,
             .shareSecret, .hideGuest, .restoreState, .allocate, .stageBackup, .restoreBackup,
-            .changeNetwork, .edit, .keyed:
+            .changeNetwork, .edit, .keyed, .addSite:
             "asked for"
         }
     }
@@ -122,6 +122,8 @@ extension AppliedStep {
         case .approve, .releaseBrake, .pausePublishing, .restoreState, .allowReplacement,
             .raiseLevel, .turnClockBack, .settleTransfers:
             [clusterItem(origin)].compactMap(\.self)
+        case .addSite(let addition):
+            [HistoryItem(origin, .init(.site), "site \(addition.site)", to: ["added"])]
         case .restoreBackup:
             [HistoryItem(origin, .init(.restore), "backup", to: ["restored"])]
                 + settingItems(origin)

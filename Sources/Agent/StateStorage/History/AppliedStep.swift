@@ -12,7 +12,7 @@ package struct AppliedStep: Sendable {
         let zone: DomainName
         let former: RecordSet?
         let present: RecordSet?
-        let guest: UInt32?
+        let guest: VMID?
         /// For a PTR record, the address that it belongs to.
         let address: IPAddress?
     }
@@ -49,7 +49,7 @@ package struct AppliedStep: Sendable {
     /// The sets of an update that are kept but not published, in words.
     private(set) var covered: [RecordSetKey: [String]] = [:]
     /// The names of the guests that an edit changed, keyed by VMID.
-    private(set) var editedGuestNames: [UInt32: String] = [:]
+    private(set) var editedGuestNames: [VMID: String] = [:]
     /// The guests that were reported, after the command.
     private(set) var guests: [GuestID: CommandContext.Past] = [:]
 

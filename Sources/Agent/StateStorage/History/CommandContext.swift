@@ -33,7 +33,7 @@ struct CommandContext: Sendable {
     private(set) var guests: [GuestID: Past] = [:]
     /// The VMIDs of the affected guests, keyed by their DNS names and their addresses' reverse
     /// names.
-    private(set) var owners: [DomainName: UInt32] = [:]
+    private(set) var owners: [DomainName: VMID] = [:]
     /// The DNSSEC keys of the zone that the command is about.
     private(set) var keys: [ZoneKey] = []
     /// The claim that the command's key had before.
@@ -83,7 +83,7 @@ struct CommandContext: Sendable {
             .reportDevices, .reportResolver, .settleTransfers,
             .reportLinks, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,
             .freeAddress, .allocate, .stageBackup, .edit(.entries), .edit(.mute),
-            .edit(.resolver), .turnClockBack, .keyed, .adopt:
+            .edit(.resolver), .turnClockBack, .keyed, .adopt, .addSite:
             break
         }
     }

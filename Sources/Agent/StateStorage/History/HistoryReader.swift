@@ -1,5 +1,5 @@
 package import Control
-import Inventory
+package import Inventory
 
 /// What a query of the history is about: a name, an address or a guest, in the forms in which a
 /// line may contain it.
@@ -9,14 +9,19 @@ package struct HistorySubject: Sendable {
     /// The text as a domain name with a dot at its end; `nil` for numbers and addresses.
     let name: String?
     /// The VMIDs of guests with this number or name.
-    let guests: Set<UInt32>
+    let guests: Set<VMID>
+    /// The site of the items that were written before sites had names.
+    private let home: SiteID
 
     /// Parses the name, address or guest that a query asks about.
     ///
     /// - Parameter guests: the VMIDs of guests that have this name now.
     /// - Parameter whole: the name with its domain, if the text is short for an entry's.
-    package init(_ text: String, guests: some Sequence<UInt32>, whole: String? = nil) {
-        let number = UInt32(text)
+    package init(
+        _ text: String, guests: some Sequence<VMID>, whole: String? = nil, home: SiteID = .lone
+    ) {
+        let number = VMID(text, usual: home)
+        self.home = home
         let mac = text.count(where: \.isHexDigit) == 12 ? MACAddress(text) : nil
         self.text = IPAddress(text)?.description ?? mac?.description ?? text.lowercased()
         name =
@@ -27,7 +32,8 @@ package struct HistorySubject: Sendable {
 
     /// Whether an item is about the subject.
     func matches(_ item: HistoryItem) -> Bool {
-        if let guest = item.guest, guests.contains(guest) { return true }
+        let site = item.site == nil ? home : SiteID(key: item.site)
+        if let number = item.guest, guests.contains(VMID(number, at: site)) { return true }
         if let name, item.name == name || item.zone == name { return true }
         return item.address == text || item.subject.lowercased() == text
             || item.from.contains(text) || item.to.contains(text)
@@ -41,7 +47,7 @@ package struct HistorySubject: Sendable {
         guard isName || !guests.isEmpty || IPAddress(text) != nil else { return [] }
         // Digits alone would be found in most indexes and times.
         let own = UInt32(text) == nil ? text : "\"\(text)\""
-        return ([own] + guests.map { "\"guest\":\($0)," }).map { Array($0.utf8) }
+        return ([own] + guests.map { "\"guest\":\($0.number)," }).map { Array($0.utf8) }
     }
 }
 

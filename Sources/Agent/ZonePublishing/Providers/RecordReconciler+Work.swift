@@ -53,7 +53,7 @@ extension RecordReconciler {
             work.formerDomains = former
             work.addedZones = state.addedZones(at: name).union(former.keptZones)
             work.listBounds = ZoneList.Bounds(of: name, in: state)
-            work.sdnPublishing = state.sdnPublishing
+            work.sdnPublishing = state.sdn.publishing
             // Our records can still be removed from a provider that left the settings.
             let ledger = state.providers[name] ?? state.abandonedProviders[name]
             work.sightings = ledger?.sightings ?? []

@@ -16,11 +16,13 @@ extension HeardAddressValidator {
                 $0.rawValue < $1.rawValue
             }
         }
-        let ownPrefixes = state.links[guest.node]?.prefixes(on: nic) ?? []
+        let ownPrefixes = state.links[guest.host]?.prefixes(on: nic) ?? []
         if let known = status(ownPrefixes), guest.runState != .stopped || nic.vlan == nil {
             return known
         }
-        let newerPrefixes = state.links.values.map { $0.prefixes(on: nic) }.filter { others in
+        // A bridge of the same name at another site may lead anywhere.
+        let atSite = state.links.filter { $0.key.site == guest.id.site }.values
+        let newerPrefixes = atSite.map { $0.prefixes(on: nic) }.filter { others in
             others.contains { other in
                 other.status == .preferred && !ownPrefixes.contains { $0.prefix == other.prefix }
             } || status(ownPrefixes) == nil
@@ -92,7 +94,7 @@ extension HeardAddressValidator {
 
     /// Whether somebody else uses an address that a stopped guest may have leased, or has taken
     /// over its floating one.
-    package func hasReusedAddress(_ vmid: UInt32) -> Bool {
+    package func hasReusedAddress(_ vmid: VMID) -> Bool {
         guard let guest = state.guest(numbered: vmid)?.reported, guest.runState == .stopped
         else { return false }
         return guest.interfaces.contains { nic in

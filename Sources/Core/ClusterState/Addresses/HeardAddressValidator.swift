@@ -181,7 +181,7 @@ package struct HeardAddressValidator {
         }
         return attachment.trunks.contains { $0.contains(tag.number) }
             || attachment.vlan == nil
-                && state.links[guest.node]?[bridge]?.kind == .bridge(hasVLANs: false)
+                && state.links[guest.host]?[bridge]?.kind == .bridge(hasVLANs: false)
     }
 
     /// Whether the address belongs on another bridge or VLAN. It does if the port has networks of
@@ -221,7 +221,7 @@ private struct KnownNetworkIndex {
 extension ReplicatedState {
     /// Whether hosts may capture frames on a guest's ports. They may not if the guest is ignored,
     /// hidden or excluded by the guest filter.
-    package func mayCaptureTraffic(of vmid: UInt32) -> Bool {
+    package func mayCaptureTraffic(of vmid: VMID) -> Bool {
         guard let entry = guest(numbered: vmid) else { return false }
         return entry.hiding == nil && !entry.guest.settings.isIgnored
             && settings.naming.filter.objection(to: entry.guest) == nil

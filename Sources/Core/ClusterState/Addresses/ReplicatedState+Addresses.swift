@@ -115,16 +115,16 @@ extension ReplicatedState {
 
     /// Rebuilds the indexes of hosts' addresses, and returns the addresses that changed.
     private mutating func indexHostAddresses() -> Set<ScopedAddress> {
-        let linked = links.values.map { ($0.node, $0.links.flatMap(\.addresses).map(\.address)) }
+        let linked = links.map { ($0, $1.links.flatMap(\.addresses).map(\.address)) }
         let former = hostAddresses
         hostAddresses = [:]
-        for (name, addresses) in hosts.map({ ($0.name, $0.addresses) }) + linked {
+        for (host, addresses) in hosts.map({ ($0.id, $0.addresses) }) + linked {
             for address in addresses.map({ ScopedAddress($0) }) {
-                hostAddresses[address] = min(name, hostAddresses[address] ?? name)
+                hostAddresses[address] = min(host, hostAddresses[address] ?? host)
             }
         }
-        let secondary = links.values.flatMap { host in
-            host.furtherAddresses.map { (ScopedAddress($0), host.node) }
+        let secondary = links.flatMap { host, links in
+            links.furtherAddresses.map { (ScopedAddress($0), host) }
         }
         otherHostAddresses = Dictionary(
             secondary.filter { hostAddresses[$0.0] == nil }, uniquingKeysWith: min)

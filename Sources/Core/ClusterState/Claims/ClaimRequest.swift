@@ -109,7 +109,9 @@ package struct ClaimRequest: Hashable, Sendable {
     package var guest: ClaimedGuest?
     /// The VMID of a guest whose address the claim may have: its caller may change that guest's
     /// network.
-    package var takeoverVMID: UInt32?
+    package var takeoverVMID: VMID?
+    /// The site that asks, whose guests a name or a key may mean.
+    package var site = SiteID.lone
     /// The Proxmox user who makes the request, if its key is a `ClaimKey.id`.
     package var requestingUser: String?
     /// Other ranges are still to be tried, so no address is given as a last resort.
@@ -204,6 +206,8 @@ package struct Claim: Hashable, Sendable {
     /// The claim has ended, and its holder has given it up. The holder of one that only expired may
     /// still count on the address.
     package internal(set) var isReleased = false
+    /// The site that has asked for the address, whose guests the key may name.
+    package internal(set) var site = SiteID.lone
 
     /// How long a claim outlasts the guest that it follows, so that a replacement gets the address.
     package static let guestGraceSeconds: UInt64 = 600

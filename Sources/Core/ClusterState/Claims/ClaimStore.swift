@@ -14,6 +14,7 @@ package struct ClaimStore: Sendable {
         let index: UInt64
         /// The cluster's time, in seconds since 1970.
         let seconds: UInt64
+        let home: SiteID
     }
 
     var active = ClaimTable()
@@ -158,7 +159,7 @@ package struct ClaimStore: Sendable {
                 pool: successor.pool,
                 key: isFree ? successor.key : .token("reserved \(successor.address)"),
                 address: successor.address, grantedAtIndex: context.index,
-                grantedAtSeconds: context.seconds, expiresAtSeconds: nil))
+                grantedAtSeconds: context.seconds, expiresAtSeconds: nil, site: context.home))
     }
 
     /// Moves the active and ended claims within a pool to another one, with their reservations.

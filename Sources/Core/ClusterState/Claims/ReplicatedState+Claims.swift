@@ -5,7 +5,9 @@ package import Inventory
 extension ReplicatedState {
     /// What `claimStore` needs to know of the rest of the state.
     var claimContext: ClaimStore.Context {
-        .init(rules: rules.replay, networks: settings.networks, index: index, seconds: clockSeconds)
+        .init(
+            rules: rules.replay, networks: settings.networks, index: index, seconds: clockSeconds,
+            home: sites.home)
     }
 
     /// Every claim, in no particular order.
@@ -26,10 +28,17 @@ extension ReplicatedState {
     /// Gives a key an address, or refuses. A key that holds an address keeps it; it gets another
     /// one only if the first was never confirmed and does not fit the request.
     mutating func apply(_ request: ClaimRequest) -> Outcome {
+        let site = site(meantBy: request.site)
+        guard sites.contains(site) else { return .refused(.unknownSite(site)) }
+        let request = site == request.site ? request : request.moved(to: site)
         if let refusal = validationRefusal(of: request) { return .refused(refusal) }
         let held = claim(of: request.key, in: request.pool)
         if let refusal = held == nil ? claimStore.quotaRefusal(for: request) : nil {
             return .refused(refusal)
+        }
+        // A name that stands in for the key may be that of two guests.
+        if let held, held.site != site, request.guest?.name == request.key.text {
+            return .refused(.held(.claim(held)))
         }
         if let held, request.isSatisfied(by: held.address) { return renew(held, by: request) }
         if let held, held.expiresAtSeconds == nil {
@@ -52,7 +61,7 @@ extension ReplicatedState {
             grantedAtSeconds: clockSeconds,
             expiresAtSeconds: clockSeconds.adding(request.lifeSeconds),
             isOffer: request.isOffer, followsGuest: request.followsGuest,
-            guest: request.guest, requestingUser: request.requestingUser)
+            guest: request.guest, requestingUser: request.requestingUser, site: request.site)
         if let ended = endedClaim(of: request.key, in: request.pool), ended.address == address {
             claim.guest = guest(of: request, after: ended)
         }
@@ -64,7 +73,8 @@ extension ReplicatedState {
     private mutating func renew(_ held: Claim, by request: ClaimRequest) -> Outcome {
         var renewed = held
         renewed.pool = request.pool
-        renewed.guest = guest(of: request, after: held)
+        // A script may ask with its key at any site, and still means the same guest.
+        if request.site == held.site { renewed.guest = guest(of: request, after: held) }
         if let otherGuest = addressTable.unintendedGuest(at: renewed) {
             return .refused(.inUse(vmid: otherGuest.vmid))
         }
@@ -87,7 +97,9 @@ extension ReplicatedState {
             }
             return former.guest
         }
-        new.matchedVMID = new.matchedVMID ?? former.guest?.matchedVMID
+        if new.matchedVMID == nil, former.guest?.site == new.site {
+            new.matchedVMID = former.guest?.matchedVMID
+        }
         return new
     }
 

@@ -42,13 +42,13 @@ package struct Device: Hashable, Sendable {
 
     /// The NIC of a guest whose port a device's frames came from.
     package struct Port: Hashable, Sendable {
-        package let vmid: UInt32
+        package let vmid: VMID
         /// The NIC's key, such as `net0`.
         package let interface: String
         /// The VLAN that the frames were in; `nil` if they were in none, or that is not known.
         package let vlan: VLANID?
 
-        package init(vmid: UInt32, interface: String, vlan: VLANID? = nil) {
+        package init(vmid: VMID, interface: String, vlan: VLANID? = nil) {
             self.vmid = vmid
             self.interface = interface
             self.vlan = vlan

@@ -52,7 +52,7 @@ package struct DeviceTable: Sendable {
     private var index = AddressIndex<IndexEntry>()
     private var addressesByMAC: [MACAddress: [ScopedAddress]] = [:]
     /// For each VMID, the networks with a sighting from one of its ports.
-    private var poolsByVMID: [UInt32: Set<ClaimPool>] = [:]
+    private var poolsByVMID: [VMID: Set<ClaimPool>] = [:]
     private var count = 0
 
     init(of senders: Senders) { self.senders = senders }
@@ -89,7 +89,7 @@ package struct DeviceTable: Sendable {
     var macs: some Collection<MACAddress> { addressesByMAC.keys }
 
     /// The guests on whose ports something was seen, in no particular order.
-    var vmids: some Collection<UInt32> { poolsByVMID.keys }
+    var vmids: some Collection<VMID> { poolsByVMID.keys }
 
     /// The sightings of a MAC address, in no particular order.
     func listings(of mac: MACAddress) -> [Listing] {

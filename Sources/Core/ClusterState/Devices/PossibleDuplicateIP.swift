@@ -24,7 +24,7 @@ package struct PossibleDuplicateIP: Sendable {
     /// The MAC addresses that may have the address: two or more, the most entitled first.
     package let claimants: [Claimant]
     /// The hosts that may ask, each with its link and its own address there.
-    package let askers: [String: ProbeInterface]
+    package let askers: [HostID: ProbeInterface]
     /// The device table's records of those claimants that are devices.
     private let listings: [DeviceTable.Listing]
 
@@ -80,7 +80,7 @@ package struct PossibleDuplicateIP: Sendable {
                     nic.addresses.allSatisfy({ $0.address.address.isIPv6 }),
                     scanned.contains(mac) || nic.heard.map(\.address).contains(address.address)
                 else { return nil }
-                return .guest(guest.id, node: guest.node, mac: mac, isObserved: false)
+                return .guest(guest.id, host: guest.host, mac: mac, isObserved: false)
             }
         }
     }

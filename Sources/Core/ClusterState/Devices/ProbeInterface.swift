@@ -16,16 +16,16 @@ package struct ProbeInterface: Hashable, Sendable {
             && address.address != own.address && own.network.contains(address.address)
     }
 
-    /// The interfaces that may probe for a duplicate of an address, keyed by host name. A guest's
+    /// The interfaces that may probe for a duplicate of an address, keyed by host. A guest's
     /// address is probed by its own host. A host's address is never probed, since a device's reply
     /// would divert the cluster's traffic.
     package static func all(for address: ScopedAddress, in state: ReplicatedState)
-        -> [String: ProbeInterface]
+        -> [HostID: ProbeInterface]
     {
         var hosts = state.links
         switch state.exclusiveHolder(of: address) {
         case .host: return [:]
-        case .guest(_, let node, _, _): if let own = hosts[node] { hosts = [node: own] }
+        case .guest(_, let host, _, _): if let own = hosts[host] { hosts = [host: own] }
         case .claim, nil: break
         }
         return hosts.compactMapValues { host in

@@ -2,9 +2,9 @@ package import Inventory
 
 /// An exclusive user of an address, so that any other device there is a duplicate.
 package enum ExclusiveHolder: Hashable, Sendable {
-    case host(String)
-    /// A running guest on its node. `isObserved`: its guest agent or the kernel sees the address.
-    case guest(GuestID, node: String, mac: MACAddress, isObserved: Bool)
+    case host(HostID)
+    /// A running guest on its host. `isObserved`: its guest agent or the kernel sees the address.
+    case guest(GuestID, host: HostID, mac: MACAddress, isObserved: Bool)
     /// The interface that the address is claimed or reserved for.
     case claim(MACAddress)
 
@@ -103,21 +103,21 @@ extension ReplicatedState {
                 !guest.mayHostService(at: address.address, on: interface)
             else { return nil }
             let isObserved = guest.addressProblem == nil && found.contains(where: guest.hasInUse)
-            return .guest(guest.id, node: guest.node, mac: mac, isObserved: isObserved)
+            return .guest(guest.id, host: guest.host, mac: mac, isObserved: isObserved)
         }
         return nil
     }
 
     /// The possible duplicates that a host may ask about, in no particular order.
-    package func possibleDuplicateIPs(for node: String) -> [PossibleDuplicateIP] {
-        let own = (links[node]?.links ?? []).flatMap(\.addresses).map(\.network)
+    package func possibleDuplicateIPs(for host: HostID) -> [PossibleDuplicateIP] {
+        let own = (links[host]?.links ?? []).flatMap(\.addresses).map(\.network)
         let near = deviceStore.devices.networks.filter { pool, _ in
             pool.routingDomain == .global
                 && own.contains { $0.contains(pool.subnet) || pool.subnet.contains($0) }
         }
         return Set(near.values.flatMap { $0.devices.keys.map(\.address) })
             .compactMap { PossibleDuplicateIP(at: ScopedAddress($0), in: self) }
-            .filter { $0.askers[node] != nil }
+            .filter { $0.askers[host] != nil }
     }
 
     /// The duplicate addresses whose holders still have them, sorted. One that no host will ask
@@ -168,10 +168,23 @@ extension ReplicatedState {
 // MARK: - Commands
 
 extension ReplicatedState {
-    mutating func record(_ report: DeviceReport) {
+    mutating func record(_ report: DeviceReport, by node: NodeID?) {
+        let report = node == nil ? report : own(report, at: site(of: node))
         let split = SightingClassifier(self).split(report: report, atSeconds: clockSeconds)
         let changed = deviceStore.apply(split, rules, atSeconds: clockSeconds)
         claimStore.active.changed.formUnion(changed)
+    }
+
+    /// A report without what it says of the ports of other sites' guests.
+    private func own(_ report: DeviceReport, at site: SiteID) -> DeviceReport {
+        let isOwn = { (device: Device) in (device.port?.vmid.site ?? site) == site }
+        let foreign = deviceStore.behindGuests.listings(endedBy: report).map(\.device).filter {
+            !isOwn($0) || guestIndex.byMAC[$0.mac]?.contains { $0.site == site } == false
+        }
+        return DeviceReport(
+            report.devices.filter(isOwn), in: report.pool, wasAsked: report.wasAsked,
+            scanned: report.scanned,
+            silent: Array(Set(report.silent).subtracting(foreign.map(\.key))))
     }
 
     /// Forgets the sightings that are too old, except those that a VM's port still lists.

@@ -16,7 +16,7 @@ extension EditPlan {
     ) {
         self.init(state)
         guard state.rules.replay.keepsEntriesWhole, !addresses.isEmpty else { return }
-        var settings = joined.withRoutingDomains(from: state.sdn.layout)
+        var settings = joined.withRoutingDomains(from: state.sdnLayout)
         settings.naming.buildIndex()
         let isUndo = revision != nil
         let hosts = Set(state.hostNames(under: settings).map(\.name))

@@ -24,7 +24,8 @@ enum IdempotentEffect: Equatable {
                 inForce: state.configuredSettings, waiting: state.pendingSettings?.settings)
         case .pausePublishing: self = .publishing(isPaused: state.isPublishingPaused)
         case .allowReplacement(let name):
-            self = .member(isReplaceable: state.replaceable.contains(name))
+            let host = HostID(name, usual: state.sites.home)
+            self = .member(isReplaceable: state.replaceable.contains(host))
         case .forgetProvider(let name):
             self = .provider(
                 isRemembered: state.formerProviders[name] != nil

@@ -11,7 +11,7 @@ package struct Muting: Hashable, Sendable {
 
 extension Muting {
     package init(_ key: ProblemKey, isMuted: Bool, in state: ReplicatedState) {
-        let guest = UInt32(key.head).flatMap { state.guestIndex.byVMID[$0] }
+        let guest = key.vmid.flatMap { state.guestIndex.byVMID[$0] }
         self.init(key: key, guest: guest, isMuted: isMuted)
     }
 

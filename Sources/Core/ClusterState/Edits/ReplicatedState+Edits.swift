@@ -53,10 +53,8 @@ extension ReplicatedState {
     /// of it.
     package func isForgettable(_ id: GuestID) -> Bool {
         guard let entry = guests[id] else { return false }
-        let host = entry.guest.node
-        return entry.isMissing
-            || member(named: host) == nil
-                && !hosts.contains { $0.name == host }
+        let host = entry.guest.host
+        return entry.isMissing || member(on: host) == nil && !hosts.contains { $0.id == host }
     }
 
     /// Removes the temporary claim that found the address for the edit's new entry.

@@ -38,6 +38,6 @@ package struct VacatedAddress {
         return Claim(
             pool: ClaimPool(prefix, in: address.routingDomain), key: key, address: address.address,
             grantedAtIndex: state.index, grantedAtSeconds: state.clockSeconds,
-            expiresAtSeconds: state.clockSeconds)
+            expiresAtSeconds: state.clockSeconds, site: state.sites.home)
     }
 }

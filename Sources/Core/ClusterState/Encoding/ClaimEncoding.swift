@@ -66,17 +66,20 @@ extension ClaimKey {
 }
 
 extension ClaimedGuest {
-    fileprivate init(_ message: MessageClaimedGuest) {
+    fileprivate init(_ message: MessageClaimedGuest) throws(ClusterStateError) {
         self.init(
-            vmid: message.hasVmid ? message.vmid : nil, name: message.hasName ? message.name : nil)
-        matchedVMID = message.hasMatchedVmid ? message.matchedVmid : nil
+            number: message.hasVmid ? message.vmid : nil,
+            name: message.hasName ? message.name : nil,
+            at: try SiteID(field: message.site, "claimed_guest.site"))
+        matchedVMID = message.hasMatchedVmid ? VMID(message.matchedVmid, at: site) : nil
     }
 
     fileprivate var message: MessageClaimedGuest {
         var message = MessageClaimedGuest()
-        if let vmid { message.vmid = vmid }
+        message.site = site.name
+        if let vmid { message.vmid = vmid.number }
         if let name { message.name = name }
-        if let matchedVMID { message.matchedVmid = matchedVMID }
+        if let matchedVMID { message.matchedVmid = matchedVMID.number }
         return message
     }
 }
@@ -120,8 +123,9 @@ extension ClaimRequest {
             excluded: try AddressRange.list(message.excluded, "claim_address.excluded"),
             strategy: try ClaimStrategy(message.strategy), lifeSeconds: message.lifeSeconds,
             isOffer: message.offer, followsGuest: message.followsGuest)
-        guest = message.hasGuest ? ClaimedGuest(message.guest) : nil
-        takeoverVMID = message.hasTakesOver ? message.takesOver : nil
+        guest = message.hasGuest ? try ClaimedGuest(message.guest) : nil
+        site = try SiteID(field: message.site, "claim_address.site")
+        takeoverVMID = message.hasTakesOver ? VMID(message.takesOver, at: site) : nil
         requestingUser = message.hasMaker ? message.maker : nil
         hasAlternatives = message.isPartial
         guard message.hasChosen else { return }
@@ -139,7 +143,8 @@ extension ClaimRequest {
         message.strategy = strategy.message
         message.lifeSeconds = lifeSeconds
         if let guest { message.guest = guest.message }
-        if let takeoverVMID { message.takesOver = takeoverVMID }
+        message.site = site.name
+        if let takeoverVMID { message.takesOver = takeoverVMID.number }
         if let requestingUser { message.maker = requestingUser }
         message.isPartial = hasAlternatives
         if let chosen {
@@ -188,8 +193,9 @@ extension Claim {
             grantedAtIndex: message.grantedAtIndex, grantedAtSeconds: message.grantedAtSeconds,
             expiresAtSeconds: message.hasExpiresAtSeconds ? message.expiresAtSeconds : nil,
             isOffer: message.offer, followsGuest: message.followsGuest,
-            guest: message.hasGuest ? ClaimedGuest(message.guest) : nil,
-            requestingUser: message.hasMaker ? message.maker : nil, isReleased: message.released)
+            guest: message.hasGuest ? try ClaimedGuest(message.guest) : nil,
+            requestingUser: message.hasMaker ? message.maker : nil, isReleased: message.released,
+            site: try SiteID(field: message.site, "claim.site"))
         guard pool.subnet.contains(address) else {
             throw .invalidValue(field: "claim.address")
         }
@@ -206,6 +212,7 @@ extension Claim {
         if let guest { message.guest = guest.message }
         if let requestingUser { message.maker = requestingUser }
         message.released = isReleased
+        message.site = site.name
         message.offer = isOffer
         message.followsGuest = followsGuest
         return message

@@ -1,5 +1,5 @@
 import ClusterMessages
-package import Inventory
+import Inventory
 import Records
 import SwiftProtobuf
 import Zones
@@ -14,16 +14,14 @@ extension Command {
     }
 
     /// Reads a command.
-    ///
-    /// - Parameter cluster: the cluster whose log it is in; guests in it carry only their numbers.
-    package init(decoding bytes: [UInt8], cluster: ClusterID?) throws(ClusterStateError) {
-        try self.init(Wire.decode(bytes, "a command"), cluster: cluster)
+    package init(decoding bytes: [UInt8]) throws(ClusterStateError) {
+        try self.init(Wire.decode(bytes, "a command"))
     }
 
-    init(_ message: MessageCommand, cluster: ClusterID?) throws(ClusterStateError) {
+    init(_ message: MessageCommand) throws(ClusterStateError) {
         guard let body = message.body else { throw .unknownCommand }
         self.init(
-            try Body(body, cluster: cluster), atSeconds: message.timeSeconds,
+            try Body(body), atSeconds: message.timeSeconds,
             term: message.hasTerm ? message.term : nil, covering: message.coveredNodes,
             author: message.hasAuthor ? CommandAuthor(message.author) : nil)
     }
@@ -41,7 +39,7 @@ extension Command {
 
 extension Command.Body {
     init(
-        _ message: MessageCommand.OneOf_Body, cluster: ClusterID?
+        _ message: MessageCommand.OneOf_Body
     ) throws(ClusterStateError) {
         switch message {
         case .found(let found):
@@ -55,15 +53,13 @@ extension Command.Body {
         case .advance: self = .advance
         case .reportHosts(let report): self = .reportHosts(try report.hosts.map(Host.init))
         case .reportGuests(let report):
-            let cluster = try Self.requireCluster(cluster)
             var reports: [GuestReport] = []
             for message in report.reports {
-                reports.append(try GuestReport(message, cluster: cluster))
+                reports.append(try GuestReport(message))
             }
             self = .reportGuests(reports)
         case .reportGone(let report):
-            let cluster = try Self.requireCluster(cluster)
-            self = .reportGone(report.guests.map { GuestID($0, cluster: cluster) })
+            self = .reportGone(try report.guests.map(GuestID.init))
         case .recordWrites(let message): self = .recordWrites(try WriteReport(message))
         case .owe(let message):
             self = .markPending(
@@ -75,7 +71,7 @@ extension Command.Body {
         case .reportSdn(let message): self = .reportSDN(try SDNPublishing(message))
         case .changeSdn(let message): self = .changeSDN(try SDNChange(message))
         case .reportMember(let message): self = .reportMember(MemberReport(message))
-        case .requestJoin(let message): self = .requestJoin(JoinRequest(message))
+        case .requestJoin(let message): self = .requestJoin(try JoinRequest(message))
         case .allowReplacement(let message): self = .allowReplacement(name: message.name)
         case .settleSettings(let message):
             self = .settleSettings(version: message.version, isApproved: message.isApproved)
@@ -103,28 +99,28 @@ extension Command.Body {
         case .oweGuests, .recordGuests, .hideGuest, .restoreState, .reportLinks, .keepMarks,
             .reportDevices, .reportResolver,
             .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress, .allocateAddress,
-            .stageBackup, .restoreBackup, .turnClockBack, .changeNetwork, .edit, .keyed, .adopt:
-            self = try Self(later: message, cluster: cluster)
+            .stageBackup, .restoreBackup, .turnClockBack, .changeNetwork, .edit, .keyed, .adopt,
+            .addSite:
+            self = try Self(later: message)
         }
     }
 
     /// Decodes the commands that the main initializer delegates.
     private init(
-        later message: MessageCommand.OneOf_Body, cluster: ClusterID?
+        later message: MessageCommand.OneOf_Body
     ) throws(ClusterStateError) {
         switch message {
         case .oweGuests(let message):
-            let cluster = try Self.requireCluster(cluster)
             self = .markGuestsPending(
-                server: message.server, message.guests.map { GuestID($0, cluster: cluster) })
+                server: message.server, try message.guests.map(GuestID.init))
         case .recordGuests(let message):
             self = .recordGuests(
-                IPAMWriteReport(message, cluster: try Self.requireCluster(cluster)))
+                try IPAMWriteReport(message))
         case .reportLinks(let message): self = .reportLinks(try HostLinks(message))
         case .reportDevices(let message): self = .reportDevices(try DeviceReport(message))
         case .reportResolver(let message): self = .reportResolver(try WatchedResolver(message))
         case .hideGuest(let message):
-            self = .hideGuest(GuestHiding(message, cluster: try Self.requireCluster(cluster)))
+            self = .hideGuest(try GuestHiding(message))
         case .restoreState(let message): self = .restoreState(try Restoration(message))
         case .keepMarks(let message):
             self = .keepMarks(provider: message.provider, try message.marks.map(StoredMark.init))
@@ -139,19 +135,14 @@ extension Command.Body {
         case .restoreBackup(let message):
             self = .restoreBackup(message.number, parts: message.parts)
         case .adopt(let message): self = .adopt(Adoption(message))
+        case .addSite(let message): self = .addSite(try SiteAddition(message))
         case .turnClockBack: self = .turnClockBack
         case .changeNetwork(let message): self = .changeNetwork(try NetworkChange(message))
         case .edit(let message):
-            self = .edit(try Edit(message, cluster: try Self.requireCluster(cluster)))
+            self = .edit(try Edit(message))
         case .keyed(let message): self = .keyed(try UpdateKeyChange(message))
         default: throw .unknownCommand
         }
-    }
-
-    /// Returns the cluster's id, which decoding guests needs. Throws if it is not founded yet.
-    private static func requireCluster(_ cluster: ClusterID?) throws(ClusterStateError) -> ClusterID
-    {
-        try FieldReading.require(cluster, "guests before the cluster's id")
     }
 
     var message: MessageCommand.OneOf_Body {
@@ -207,7 +198,7 @@ extension Command.Body {
             return zoneMessage
         case .markGuestsPending, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
             .reportDevices, .reportResolver, .forgetProvider, .allocate, .stageBackup,
-            .restoreBackup, .adopt,
+            .restoreBackup, .adopt, .addSite,
             .turnClockBack, .changeNetwork, .edit, .keyed, .provisionRecord, .reserveAddress,
             .freeAddress:
             return remainingMessage
@@ -297,6 +288,7 @@ extension Command.Body {
                     $0.parts = parts
                 })
         case .adopt(let step): return .adopt(step.message)
+        case .addSite(let addition): return .addSite(addition.message)
         case .turnClockBack: return .turnClockBack(MessageTurnClockBack())
         case .changeNetwork(let change): return .changeNetwork(change.message)
         case .edit(let edit): return .edit(edit.message)

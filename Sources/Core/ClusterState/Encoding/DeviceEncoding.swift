@@ -11,8 +11,9 @@ extension Device {
         lastSeconds = message.lastSeconds
         arrivedInBulk = message.isBulk
         if message.hasPort {
+            let site = try SiteID(field: message.port.site, "device.site")
             port = Port(
-                vmid: message.port.vmid, interface: message.port.interface,
+                vmid: VMID(message.port.vmid, at: site), interface: message.port.interface,
                 vlan: VLANID(Int(message.port.vlan)))
         }
         guard message.hasConflict else { return }
@@ -32,7 +33,8 @@ extension Device {
         message.firstSeconds = firstSeconds
         message.lastSeconds = lastSeconds
         if let port {
-            message.port.vmid = port.vmid
+            message.port.vmid = port.vmid.number
+            message.port.site = port.vmid.site.name
             message.port.interface = port.interface
             message.port.vlan = UInt32(port.vlan?.number ?? 0)
         }

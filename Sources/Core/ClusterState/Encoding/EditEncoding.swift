@@ -91,8 +91,8 @@ extension ProblemKey {
 }
 
 extension Muting {
-    fileprivate init(_ message: MessageMuting, cluster: ClusterID) {
-        let guest = message.hasGuest ? GuestID(message.guest, cluster: cluster) : nil
+    fileprivate init(_ message: MessageMuting) throws(ClusterStateError) {
+        let guest = message.hasGuest ? try GuestID(message.guest) : nil
         self.init(key: ProblemKey(message.key), guest: guest, isMuted: message.isMuted)
     }
 
@@ -106,12 +106,12 @@ extension Muting {
 }
 
 extension Edit {
-    init(_ message: MessageEdit, cluster: ClusterID) throws(ClusterStateError) {
+    init(_ message: MessageEdit) throws(ClusterStateError) {
         switch message.edit {
         case .guest(let change):
             self = .guest(
                 GuestEdit(
-                    GuestID(change.guest, cluster: cluster),
+                    try GuestID(change.guest),
                     from: try GuestOverrides(change.former),
                     to: try GuestOverrides(change.new), replaces: message.replaces))
         case .entries(let list):
@@ -128,10 +128,10 @@ extension Edit {
             edit.records = try RecordSet.sets(list.records, "records")
             edit.networks = try list.networks.map(NetworkChange.init)
             self = .entries(edit)
-        case .mute(let list): self = .mute(list.mutings.map { Muting($0, cluster: cluster) })
+        case .mute(let list): self = .mute(try list.mutings.map(Muting.init))
         case .resolver(let edit): self = .resolver(try ResolverEdit(edit))
         case .undo(let order): self = .undo(order: order)
-        case .forget(let list): self = .forget(list.guests.map { GuestID($0, cluster: cluster) })
+        case .forget(let list): self = .forget(try list.guests.map(GuestID.init))
         case nil: throw .unknownCommand
         }
     }
@@ -180,10 +180,7 @@ extension EditStep.Record {
 
 extension EditStep {
     /// Decodes one step of a revision.
-    ///
-    /// - Parameter cluster: `nil` where there are no guests.
-    init(_ message: MessageRevision.Step, cluster: ClusterID?) throws(ClusterStateError) {
-        let cluster = cluster ?? ClusterID(high: 0, low: 0)
+    init(_ message: MessageRevision.Step) throws(ClusterStateError) {
         switch message.step {
         case .record(let step):
             let outer = step.hasOuter ? try FieldReading.name(step.outer, "revision.outer") : nil
@@ -198,13 +195,13 @@ extension EditStep {
                 to: step.hasNew ? try ManualEntry(step.new) : nil)
         case .overrides(let step):
             self = .overrides(
-                GuestID(step.guest, cluster: cluster), from: try GuestOverrides(step.former),
+                try GuestID(step.guest), from: try GuestOverrides(step.former),
                 to: try GuestOverrides(step.new))
         case .hiding(let step):
             self = .hiding(
-                GuestID(step.guest, cluster: cluster), from: step.hasFormer ? step.former : nil,
+                try GuestID(step.guest), from: step.hasFormer ? step.former : nil,
                 to: step.hasNew ? step.new : nil)
-        case .muting(let muting): self = .muting(Muting(muting, cluster: cluster))
+        case .muting(let muting): self = .muting(try Muting(muting))
         case .resolver(let edit): self = .resolver(try ResolverEdit(edit))
         case .network(let change): self = .network(try NetworkChange(change))
         case .zone(let apex): self = .zone(try FieldReading.name(apex, "revision.zone"))
@@ -273,7 +270,7 @@ extension ReplicatedState {
 
     mutating func restore(_ message: MessageRevision) throws(ClusterStateError) {
         var steps: [EditStep] = []
-        for step in message.steps { steps.append(try EditStep(step, cluster: cluster)) }
+        for step in message.steps { steps.append(try EditStep(step)) }
         revisions.append(
             Revision(
                 order: message.order, index: message.hasIndex ? message.index : nil,

@@ -125,12 +125,16 @@ extension Host {
         let addresses = try FieldReading.addresses(message.addresses, "host.addresses")
         self.init(name: message.name, addresses: addresses)
         isNameServer = !message.isNoNameServer
+        site = try SiteID(field: message.site, "host.site")
+        isNamesake = message.isNamesake
     }
 
     var message: MessageHost {
         var message = MessageHost()
         message.name = name
         message.isNoNameServer = !isNameServer
+        message.site = site.name
+        message.isNamesake = isNamesake
         message.addresses = addresses.map(\.description)
         return message
     }

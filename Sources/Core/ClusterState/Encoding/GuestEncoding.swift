@@ -2,23 +2,24 @@ import ClusterMessages
 import Inventory
 
 extension GuestID {
-    init(_ message: MessageGuestKey, cluster: ClusterID) {
-        self.init(cluster: cluster, vmid: message.vmid, incarnation: message.incarnation)
+    init(_ message: MessageGuestKey) throws(ClusterStateError) {
+        let site = try SiteID(field: message.site, "guest_key.site")
+        self.init(vmid: VMID(message.vmid, at: site), incarnation: message.incarnation)
     }
 
-    /// The protobuf form. It omits the cluster's id, since a state has the guests of one cluster.
     var message: MessageGuestKey {
         var message = MessageGuestKey()
-        message.vmid = vmid
+        message.vmid = vmid.number
+        message.site = site.name
         message.incarnation = incarnation
         return message
     }
 }
 
 extension Guest {
-    init(_ message: MessageGuest, cluster: ClusterID) throws(ClusterStateError) {
+    init(_ message: MessageGuest) throws(ClusterStateError) {
         self.init(
-            id: GuestID(message.key, cluster: cluster), kind: try Kind(message.kind),
+            id: try GuestID(message.key), kind: try Kind(message.kind),
             node: message.node)
         name = message.hasName ? message.name : nil
         hostName = message.hasHostName ? message.hostName : nil
@@ -260,9 +261,9 @@ extension GuestSettings {
 }
 
 extension GuestReport {
-    init(_ message: MessageGuestReport, cluster: ClusterID) throws(ClusterStateError) {
+    init(_ message: MessageGuestReport) throws(ClusterStateError) {
         self.init(
-            guest: try Guest(message.guest, cluster: cluster),
+            guest: try Guest(message.guest),
             addresses: message.addressesObserved
                 ? .observed : .unknown(reason: AddressSilence(message.unknownReason)))
         isChosen = message.isChosen

@@ -3,8 +3,8 @@ import Inventory
 import Records
 
 extension GuestEntry {
-    init(_ message: MessageGuestEntry, cluster: ClusterID) throws(ClusterStateError) {
-        self.init(try Guest(message.guest, cluster: cluster))
+    init(_ message: MessageGuestEntry) throws(ClusterStateError) {
+        self.init(try Guest(message.guest))
         update(guest, try GuestOverrides(message.overrides))
         for held in message.names {
             nameStamps[try FieldReading.name(held.name, "held_name.name")] = Stamp(
@@ -18,6 +18,7 @@ extension GuestEntry {
         awaitedUntilSeconds = message.hasAwaitedUntilSeconds ? message.awaitedUntilSeconds : nil
         derivedAtSeconds = message.derivedAtSeconds
         isHostNameTaken = message.isHostNameTaken
+        yieldedNames = Set(try FieldReading.names(message.yieldedNames, "guest.yielded_names"))
         isNamedByUpgrade = message.isNamedByUpgrade
         reassignedLabels = Set(message.cededLabels)
         if message.hasPast { history = try GuestHistory(message.past) }
@@ -37,6 +38,7 @@ extension GuestEntry {
         if let awaitedUntilSeconds { message.awaitedUntilSeconds = awaitedUntilSeconds }
         message.derivedAtSeconds = derivedAtSeconds
         message.isHostNameTaken = isHostNameTaken
+        message.yieldedNames = yieldedNames.sorted().map(\.description)
         message.isNamedByUpgrade = isNamedByUpgrade
         message.cededLabels = reassignedLabels.sorted()
         if history != GuestHistory() { message.past = history.message }

@@ -33,9 +33,9 @@ extension CommandAuthor.User {
 }
 
 extension GuestHiding {
-    init(_ message: MessageHideGuest, cluster: ClusterID) {
+    init(_ message: MessageHideGuest) throws(ClusterStateError) {
         self.init(
-            GuestID(message.guest, cluster: cluster), isHidden: message.isHidden,
+            try GuestID(message.guest), isHidden: message.isHidden,
             comment: message.comment)
     }
 

@@ -3,10 +3,10 @@ import Inventory
 import Planning
 
 extension IPAMWriteReport {
-    init(_ message: MessageRecordGuests, cluster: ClusterID) {
+    init(_ message: MessageRecordGuests) throws(ClusterStateError) {
         self.init(
             server: message.server, plannedAtIndex: message.plannedAtIndex,
-            done: message.done.map { GuestID($0, cluster: cluster) }, counted: Int(message.counted))
+            done: try message.done.map(GuestID.init), counted: Int(message.counted))
     }
 
     var message: MessageRecordGuests {
@@ -51,7 +51,7 @@ extension ReplicatedState {
     /// Loads a part of an IPAM server's ledger from a snapshot.
     mutating func restore(_ message: MessageGuestLedger) throws(ClusterStateError) {
         // After a restore, a server may also have a former ledger, for another address.
-        guard let cluster, message.isFormer || settings.ipamServers[message.name] != nil else {
+        guard message.isFormer || settings.ipamServers[message.name] != nil else {
             throw .invalidValue(field: "guest_ledger.name")
         }
         let known = message.isFormer ? formerIPAMLedgers : ipamLedgers
@@ -61,7 +61,7 @@ extension ReplicatedState {
             message.hasApprovedAtSeconds ? message.approvedAtSeconds : nil
         ledger.zone.brakeWindow = Brake.Window(message.recent)
         for pending in message.owed {
-            ledger.markPending(GuestID(pending.guest, cluster: cluster), since: pending.index)
+            ledger.markPending(try GuestID(pending.guest), since: pending.index)
         }
         if message.isFormer {
             formerIPAMLedgers[message.name] = ledger

@@ -1,4 +1,5 @@
 import ClusterMessages
+import Inventory
 
 extension NodeID {
     init(_ message: MessageNodeKey) {
@@ -18,6 +19,7 @@ extension Member {
         guard message.replica != 0 else { throw .invalidValue(field: "member.replica") }
         self.init(
             node: NodeID(message.node), replica: message.replica, name: message.name,
+            site: try SiteID(field: message.site, "member.site"),
             kind: message.isWitness ? .witness : .full, addresses: message.addresses,
             version: message.version, level: message.level,
             joinedAtSeconds: message.joinedAtSeconds)
@@ -35,7 +37,8 @@ extension Member {
         var message = MessageMember()
         message.node = node.message
         message.replica = replica
-        message.name = name
+        message.name = host.name
+        message.site = host.site.name
         message.isWitness = kind == .witness
         message.addresses = addresses
         message.isVoter = isVoter
@@ -73,9 +76,10 @@ extension MemberReport {
 }
 
 extension JoinRequest {
-    init(_ message: MessageJoinRequest) {
+    init(_ message: MessageJoinRequest) throws(ClusterStateError) {
         self.init(
             node: NodeID(message.node), name: message.name,
+            site: try SiteID(field: message.site, "join_request.site"),
             kind: message.isWitness ? .witness : .full, addresses: message.addresses,
             version: message.version, level: message.level)
     }
@@ -83,7 +87,8 @@ extension JoinRequest {
     var message: MessageJoinRequest {
         var message = MessageJoinRequest()
         message.node = node.message
-        message.name = name
+        message.name = host.name
+        message.site = host.site.name
         message.isWitness = kind == .witness
         message.addresses = addresses
         message.version = version
@@ -93,9 +98,9 @@ extension JoinRequest {
 }
 
 extension PendingJoin {
-    init(_ message: MessagePendingJoin) {
+    init(_ message: MessagePendingJoin) throws(ClusterStateError) {
         self.init(
-            request: JoinRequest(message.request), sinceSeconds: message.sinceSeconds,
+            request: try JoinRequest(message.request), sinceSeconds: message.sinceSeconds,
             lastRequestSeconds: message.heardSeconds)
     }
 

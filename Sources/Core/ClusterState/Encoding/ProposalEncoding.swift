@@ -1,5 +1,5 @@
 import ClusterMessages
-package import Inventory
+import Inventory
 
 extension Proposal {
     /// The proposal as it is in the log: a `Proposal` message of cluster.proto.
@@ -14,19 +14,9 @@ extension Proposal {
     }
 
     /// Reads a proposal.
-    ///
-    /// - Parameter cluster: the cluster whose log it is in; guests in it carry only their numbers.
-    ///   A proposal that founds the cluster names it itself.
-    package init(decoding bytes: [UInt8], cluster: ClusterID?) throws(ClusterStateError) {
+    package init(decoding bytes: [UInt8]) throws(ClusterStateError) {
         let message: MessageProposal = try Wire.decode(bytes, "a proposal")
-        var cluster = cluster
-        var commands: [Command] = []
-        commands.reserveCapacity(message.commands.count)
-        for message in message.commands {
-            let command = try Command(message, cluster: cluster)
-            if case .found(let id, _) = command.body { cluster = cluster ?? id }
-            commands.append(command)
-        }
+        let commands = try message.commands.map(Command.init)
         self.init(
             node: NodeID(message.node), incarnation: message.incarnation,
             sequence: message.sequence, lowestOpen: message.lowestOpen, commands: commands)
@@ -104,7 +94,8 @@ extension Refusal {
         case (_, nil): self = .restored(reason)
         case (.excluded, .excludedAddress(let text)?):
             self = .excluded(try FieldReading.address(text, "refusal.excluded_address"), use: nil)
-        case (.inUse, .inUseByVmid(let vmid)?): self = .inUse(vmid: vmid)
+        case (.inUse, .inUseByVmid(let number)?):
+            self = .inUse(vmid: VMID(number, at: try SiteID(field: message.site, "refusal.site")))
         default: throw .invalidValue(field: "refusal.value")
         }
     }
@@ -116,7 +107,8 @@ extension Refusal {
         if let excludedAddress {
             message.excludedAddress = excludedAddress.description
         } else if case .inUse(let vmid) = self {
-            message.inUseByVmid = vmid
+            message.inUseByVmid = vmid.number
+            message.site = vmid.site.name
         }
         return message
     }

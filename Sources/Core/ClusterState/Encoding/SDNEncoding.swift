@@ -83,7 +83,7 @@ extension SDNEntry {
         message.zone = key.zone
         message.address = key.address.description
         message.mac = mac?.bits ?? 0
-        message.vmid = vmid ?? 0
+        message.vmid = guestNumber ?? 0
         message.hostName = hostName ?? ""
         return message
     }

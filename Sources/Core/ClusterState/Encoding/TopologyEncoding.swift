@@ -195,6 +195,15 @@ extension PortVLANs {
 extension ReplicatedState {
     /// The links of hosts, for a snapshot.
     var linkRecords: [SnapshotRecord] {
-        links.sorted { $0.key < $1.key }.map { .hostLinks($1.message) }
+        links.sorted { $0.key < $1.key }.map { host, links in
+            var message = links.message
+            message.site = host.site.name
+            return .hostLinks(message)
+        }
+    }
+
+    mutating func restore(_ message: MessageHostLinks) throws(ClusterStateError) {
+        let site = try SiteID(field: message.site, "host_links.site")
+        links[HostID(message.node, at: site)] = try HostLinks(message)
     }
 }

@@ -20,8 +20,8 @@ extension ZoneChangeRecord {
         for message in message.formers {
             formerSets.append(try FormerSet(message, beside: statics))
         }
-        for step in message.leases { leases.append(try EditStep(step, cluster: nil)) }
-        for step in message.followed { sideEffects.append(try EditStep(step, cluster: nil)) }
+        for step in message.leases { leases.append(try EditStep(step)) }
+        for step in message.followed { sideEffects.append(try EditStep(step)) }
     }
 
     func message(

@@ -47,6 +47,8 @@ package struct GuestEntry: Hashable, Sendable {
     /// Whether the name that the guest reports or requests is in use by something else. If so, the
     /// guest also claims its Proxmox name as a fallback.
     var isHostNameTaken = false
+    /// The names that it would have, but that another site had first.
+    var yieldedNames: Set<DomainName> = []
     /// Whether an upgrade may have given the guest names that providers have not approved.
     package var isNamedByUpgrade = false
     /// The first labels of the guest's names that the operator has reassigned to something else.
@@ -117,6 +119,19 @@ package struct GuestEntry: Hashable, Sendable {
         return named
     }
 
+    /// The last names of a guest that has none now. Its site keeps them from other sites.
+    var dormantNames: [DomainName: Stamp] {
+        guest.id.site != .lone && nameStamps.isEmpty ? history.lostNames.mapValues(\.stamp) : [:]
+    }
+
+    /// Gives up `dormantNames` if the guest would not get them again.
+    mutating func releaseDormantNames(ifRenamedFrom former: Guest) {
+        guard let name = guest.name, name != former.name ?? name, !dormantNames.isEmpty else {
+            return
+        }
+        history.lostNames = [:]
+    }
+
     /// Whether the guest runs, is stopped or was destroyed. One that is restarting counts as
     /// running.
     var presence: Presence {
@@ -131,7 +146,8 @@ package struct GuestEntry: Hashable, Sendable {
         return Naming.publication(
             of: guestWithLastName, under: policy, by: rules, nowSeconds: derivedAtSeconds,
             firstSeen: { addressStamps[$0]?.seconds ?? derivedAtSeconds },
-            hasMoved: { history.floating[$0] != nil }, isHostNameTaken: isHostNameTaken)
+            hasMoved: { history.floating[$0] != nil }, isHostNameTaken: isHostNameTaken,
+            yielding: YieldedNames(yieldedNames) { [nameStamps] in nameStamps[$0] != nil })
     }
 
     /// Decides which of the guest's addresses may be published, ignoring conflicts with others.
@@ -154,18 +170,23 @@ package struct GuestEntry: Hashable, Sendable {
     ) -> [StampedClaim] {
         derivedAtSeconds = nowSeconds
         refreshFloatingAddresses(under: policy, atSeconds: nowSeconds)
-        history.expire(for: guest, atSeconds: nowSeconds)
+        let wasDormant = !dormantNames.isEmpty
+        history.expire(for: guest, keepsNames: wasDormant, atSeconds: nowSeconds)
         let new = Stamp(order: order, seconds: nowSeconds)
         addressStamps = updatedStamps(
             of: publishedAddresses(under: policy), before: addressStamps, past: \.lostAddresses,
             new: new, kind: \.address.bitWidth)
         let publication = publication(under: policy, rules)
+        yieldedNames = publication.yieldedNames
         recheckAtSeconds =
             [publication.reviewAtSeconds, history.nextExpirySeconds].compactMap(\.self).min()
         nameStamps = updatedStamps(
             of: Set(publication.claims.map(\.name)), before: nameStamps, past: \.lostNames,
             new: new,
             kind: { _ in 0 })
+        if wasDormant, dormantNames.isEmpty {
+            history.expire(for: guest, keepsNames: false, atSeconds: nowSeconds)
+        }
         let presence = presence
         return publication.claims.map { claim in
             StampedClaim(

@@ -96,13 +96,17 @@ extension GuestHistory {
 
     /// Forgets what has expired. A guest that Proxmox is still working on counts as restarting for
     /// longer.
-    mutating func expire(for guest: Guest, atSeconds now: UInt64) {
+    ///
+    /// - Parameter keepsNames: the lost names stay, however old they are.
+    mutating func expire(for guest: Guest, keepsNames: Bool, atSeconds now: UInt64) {
         if let until = restartDeadlineSeconds, until <= now {
             let isTransient = guest.lock.map(Self.transientLocks.contains) ?? false
             restartDeadlineSeconds = isTransient ? now.adding(Self.restartSeconds) : nil
         }
         if let until = formerName?.untilSeconds, until <= now { formerName = nil }
-        if !lostNames.isEmpty { lostNames = lostNames.filter { $0.value.untilSeconds > now } }
+        if !lostNames.isEmpty, !keepsNames {
+            lostNames = lostNames.filter { $0.value.untilSeconds > now }
+        }
         if !lostAddresses.isEmpty {
             lostAddresses = lostAddresses.filter { $0.value.untilSeconds > now }
         }

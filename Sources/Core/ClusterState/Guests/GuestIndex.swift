@@ -4,13 +4,19 @@ import Records
 /// Finds guests by VMID, MAC address, name and former address. It is not part of snapshots.
 package struct GuestIndex: Sendable {
     /// The current or last guest with each VMID.
-    var byVMID: [UInt32: GuestID] = [:]
+    var byVMID: [VMID: GuestID] = [:]
     private(set) var byMAC: [MACAddress: Set<GuestID>] = [:]
     /// The guests, keyed by the `Guest.label(of:)` of their names in Proxmox.
     package private(set) var byLabel: [String: Set<GuestID>] = [:]
     /// For each address, the guests whose `GuestHistory` mentions it.
     private(set) var byFormerAddress: [ScopedAddress: Set<GuestID>] = [:]
 
+    /// The guests, keyed by the first labels of the names that they leave to other sites.
+    private(set) var byYieldedLabel: [String: Set<GuestID>] = [:]
+    /// The guests, keyed by the first labels of their `dormantNames`.
+    private(set) var byDormantLabel: [String: Set<GuestID>] = [:]
+    /// The names that may have passed to another site in this command, though no claim has changed.
+    var doubtedNames: Set<DomainName> = []
     /// The guests that are not `GuestEntry.isOrdinary`.
     var unusual: Set<GuestID> = []
     /// How many guests exist and run.
@@ -20,7 +26,7 @@ package struct GuestIndex: Sendable {
 
     /// A bridge of one host.
     struct Bridge: Hashable {
-        let node: String
+        let host: HostID
         let bridge: String
     }
 
@@ -36,6 +42,7 @@ package struct GuestIndex: Sendable {
                 byFormerAddress[address, default: []].insert(id)
             }
         }
+        if id.site != .lone { replaceKeptNames(of: former, with: entry, as: id) }
         if former?.guest.name != entry?.guest.name {
             if let name = former?.guest.name { byLabel.remove(id, at: Guest.label(of: name)) }
             if let name = entry?.guest.name {
@@ -49,10 +56,28 @@ package struct GuestIndex: Sendable {
         }
     }
 
+    private mutating func replaceKeptNames(
+        of former: GuestEntry?, with entry: GuestEntry?, as id: GuestID
+    ) {
+        for name in former?.yieldedNames ?? [] {
+            byYieldedLabel.remove(id, at: name.firstLabelText)
+        }
+        for name in entry?.yieldedNames ?? [] {
+            byYieldedLabel[name.firstLabelText, default: []].insert(id)
+        }
+        for (name, _) in former?.dormantNames ?? [:] {
+            byDormantLabel.remove(id, at: name.firstLabelText)
+            doubtedNames.insert(name)
+        }
+        for (name, _) in entry?.dormantNames ?? [:] {
+            byDormantLabel[name.firstLabelText, default: []].insert(id)
+        }
+    }
+
     private mutating func count(_ entry: GuestEntry, by change: Int) {
         if entry.goneAtSeconds == nil, entry.guest.runState == .running { runningCount += change }
         for bridge in entry.guest.interfaces.compactMap(\.bridge) {
-            bridgeCounts.add(change, to: Bridge(node: entry.guest.node, bridge: bridge))
+            bridgeCounts.add(change, to: Bridge(host: entry.guest.host, bridge: bridge))
         }
     }
 }

@@ -9,7 +9,7 @@ package struct OrphanedAliases: Hashable, Sendable {
     /// The most guests whose aliases are remembered. The oldest make room.
     fileprivate static let limit = 256
 
-    package let vmid: UInt32
+    package let vmid: VMID
     /// The guest's own names, sorted.
     let names: [DomainName]
     /// The destroyed guest's aliases that no other guest has taken over, sorted.

@@ -7,21 +7,21 @@ import Zones
 extension ReplicatedState {
     /// Stores reports, except those about guests that the proposer may not report.
     mutating func apply(_ reports: [GuestReport], _ command: Command, by node: NodeID?) -> Outcome {
-        let mayReport = reportPermission(node, covering: command.coveredNodes)
+        let scope = ReporterScope(of: node, covering: command.coveredNodes, in: self)
         var dropped: UInt32 = 0
         for report in reports {
-            if mayReport(report.guest.node) { store(report) } else { dropped += 1 }
+            if scope.contains(report.guest.host) { store(report) } else { dropped += 1 }
         }
         return dropped == 0 ? .done : .dropped(reports: dropped)
     }
 
     /// Records that guests were destroyed, except those that the proposer may not report.
     mutating func apply(gone ids: [GuestID], _ command: Command, by node: NodeID?) -> Outcome {
-        let mayReport = reportPermission(node, covering: command.coveredNodes)
+        let scope = ReporterScope(of: node, covering: command.coveredNodes, in: self)
         var dropped: UInt32 = 0
         for id in ids {
             guard let entry = guests[id], entry.goneAtSeconds == nil else { continue }
-            guard mayReport(entry.guest.node) else {
+            guard scope.contains(entry.guest.host) else {
                 dropped += 1
                 continue
             }
@@ -31,18 +31,6 @@ extension ReplicatedState {
             deriveClaims(gone, atSeconds: clockSeconds)
         }
         return dropped == 0 ? .done : .dropped(reports: dropped)
-    }
-
-    /// Returns a predicate for the hosts whose guests a node may report: its own host, those in
-    /// `covered`, and those without an agent. If `node` is `nil`, as for a command that is applied
-    /// without a log, every host is allowed.
-    func reportPermission(_ node: NodeID?, covering covered: [String]) -> (String) -> Bool {
-        guard let node else { return { _ in true } }
-        let others = members.values.filter { member in
-            member.kind == .full && member.successor == nil && member.node != node
-        }
-        let forbidden = Set(others.map(\.name)).subtracting(covered)
-        return { !forbidden.contains($0) }
     }
 
     /// Stores one report.
@@ -74,6 +62,7 @@ extension ReplicatedState {
         entry.history.ipv4Losses.recordChange(
             reported, after: entry.reported, atSeconds: clockSeconds)
         entry.update(reported, overrides)
+        entry.releaseDormantNames(ifRenamedFrom: former)
         entry.goneAtSeconds = nil
         entry.awaitedUntilSeconds = nil
         if former.stoppedAtSeconds == nil, let stop = entry.guest.stoppedAtSeconds {
@@ -203,10 +192,16 @@ extension ReplicatedState {
             of: entry.guest.id)
     }
 
+    /// Gives other names to the guests whose own are taken, and takes them back once those are
+    /// free. Called before the claims are committed to the zones.
+    mutating func updateSubstituteNames() {
+        updateFallbackNames()
+        if updateNamesakes() { updateFallbackNames() }
+    }
+
     /// Makes guests fall back to their Proxmox name if their requested host name is in use, and
-    /// ends the fallback once they get that name. Called before the claims are committed to the
-    /// zones.
-    mutating func updateFallbackNames() {
+    /// ends the fallback once they get that name.
+    private mutating func updateFallbackNames() {
         for (id, isBlocked) in zones.touchedHostNames.sorted(by: { $0.key < $1.key }) {
             let isTaken =
                 isBlocked

@@ -17,7 +17,7 @@ extension ReplicatedState {
     /// The guests whose NICs may not be where their configurations say, in no particular order.
     package var guestsThatMayDrift: [GuestEntry] {
         let lacksBridge = guestIndex.bridgeCounts.keys.contains { place in
-            links[place.node].map { $0[place.bridge] == nil } ?? false
+            links[place.host].map { $0[place.bridge] == nil } ?? false
         }
         return lacksBridge ? Array(guests.values) : unusualGuests
     }

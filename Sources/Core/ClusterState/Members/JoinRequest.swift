@@ -1,10 +1,9 @@
-import Inventory
+package import Inventory
 
 /// A node's request to become a member of the cluster.
 package struct JoinRequest: Hashable, Sendable {
     package let node: NodeID
-    /// The name of its host.
-    package let name: String
+    package internal(set) var host: HostID
     /// Whether it would be a full member or a witness.
     package let kind: Member.Kind
     /// Where it is reached, "host:port" each.
@@ -15,16 +14,20 @@ package struct JoinRequest: Hashable, Sendable {
     package let level: UInt32
 
     package init(
-        node: NodeID, name: String, kind: Member.Kind = .full, addresses: [String] = [],
+        node: NodeID, name: String, site: SiteID = .lone, kind: Member.Kind = .full,
+        addresses: [String] = [],
         version: String = "", level: UInt32 = Level.v080
     ) {
         self.node = node
-        self.name = name.cut(toOctets: Member.textLimitOctets)
+        host = HostID(name.cut(toOctets: Member.textLimitOctets), at: site)
         self.kind = kind
         self.addresses = Member.truncated(addresses)
         self.version = version.cut(toOctets: Member.textLimitOctets)
         self.level = level
     }
+
+    /// Its host as people write it.
+    package var name: String { host.description }
 }
 
 /// A node that may not join as long as another member has its name.

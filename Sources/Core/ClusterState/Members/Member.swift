@@ -1,4 +1,4 @@
-import Inventory
+package import Inventory
 
 /// One node of the cluster, as all of them know it.
 package struct Member: Hashable, Sendable {
@@ -13,8 +13,8 @@ package struct Member: Hashable, Sendable {
     package let node: NodeID
     /// The member's ID in the Raft configuration; never 0, never reused.
     package let replica: UInt64
-    /// The name of its host; on Proxmox VE the node's name, which guests are reported with.
-    package internal(set) var name: String
+    /// Its host; on Proxmox VE that has the node's name, which guests are reported with.
+    package internal(set) var host: HostID
     package let kind: Kind
     /// Where the others reach it, "host:port" each; at most 16.
     package internal(set) var addresses: [String]
@@ -46,18 +46,22 @@ package struct Member: Hashable, Sendable {
 
     /// Creates a member, which is a learner until the Raft configuration makes it a voter.
     package init(
-        node: NodeID, replica: UInt64, name: String, kind: Kind = .full, addresses: [String] = [],
+        node: NodeID, replica: UInt64, name: String, site: SiteID = .lone, kind: Kind = .full,
+        addresses: [String] = [],
         version: String = "", level: UInt32 = Level.v080, joinedAtSeconds: UInt64 = 0
     ) {
         self.node = node
         self.replica = replica
-        self.name = name.cut(toOctets: Self.textLimitOctets)
+        host = HostID(name.cut(toOctets: Self.textLimitOctets), at: site)
         self.kind = kind
         self.addresses = Self.truncated(addresses)
         self.version = version.cut(toOctets: Self.textLimitOctets)
         self.level = level
         self.joinedAtSeconds = joinedAtSeconds
     }
+
+    /// Its host as people write it: "pve2", or "lab:pve2" if there are several sites.
+    package var name: String { host.description }
 
     /// Truncates a member's addresses to the limits on their number and length.
     static func truncated(_ addresses: [String]) -> [String] {

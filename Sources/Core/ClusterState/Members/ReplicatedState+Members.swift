@@ -4,14 +4,14 @@ package import Records
 import Zones
 
 extension ReplicatedState {
-    /// The members, sorted by name.
+    /// The members, sorted by site and name.
     package var memberList: [Member] {
-        members.values.sorted { ($0.name, $0.node) < ($1.name, $1.node) }
+        members.values.sorted { ($0.host, $0.node) < ($1.host, $1.node) }
     }
 
-    /// The member with this name; one whose place another node took does not count.
-    package func member(named name: String) -> Member? {
-        members.values.filter { $0.name == name && $0.successor == nil }.min { $0.node < $1.node }
+    /// The member on this host; one whose place another node took does not count.
+    package func member(on host: HostID) -> Member? {
+        members.values.filter { $0.host == host && $0.successor == nil }.min { $0.node < $1.node }
     }
 
     /// Replicas in the log's configuration that belong to no member, since another member has the
@@ -48,7 +48,7 @@ extension ReplicatedState {
     }
 
     /// Forgets every member but one, which gets a new number in the log: the others are lost for
-    /// good. This is not a command, since no majority is left to commit one.
+    /// good. Its site becomes home. This is not a command, since no majority is left to commit one.
     ///
     /// Every zone gets a new serial: the lost members may have served other content under the
     /// serials that this node knows, and under later ones.
@@ -64,10 +64,12 @@ extension ReplicatedState {
         members = [:]
         if let known {
             members[node] = Member(
-                node: node, replica: replica, name: known.name, kind: known.kind,
+                node: node, replica: replica, name: known.host.name, site: known.host.site,
+                kind: known.kind,
                 addresses: known.addresses, version: known.version, level: known.level,
                 joinedAtSeconds: known.joinedAtSeconds)
             members[node]?.sealingKey = known.sealingKey
+            sites.moveHome(to: known.host.site)
         }
         let lost = before.subtracting([node]).sorted()
         forgetSecrets(of: lost)
@@ -103,7 +105,7 @@ extension ReplicatedState {
 
     private mutating func remove(_ member: Member) {
         members[member.node] = nil
-        if members.values.allSatisfy({ $0.name != member.name }) { mutes.end(of: member.name) }
+        if members.values.allSatisfy({ $0.host != member.host }) { mutes.end(of: member.host) }
         proposalLedgers[member.node] = nil
         forgetSecrets(of: [member.node])
         formerMembers.append(member.node)
@@ -114,6 +116,9 @@ extension ReplicatedState {
     }
 
     private mutating func join(_ new: Member, replacing replaced: NodeID?) -> Refusal? {
+        var new = new
+        new.host = HostID(new.host.name, at: site(meantBy: new.host.site))
+        guard sites.contains(new.host.site) else { return .unknownSite(new.host.site) }
         guard !formerMembers.contains(new.node) else {
             return .formerMember(new.node)
         }
@@ -121,14 +126,14 @@ extension ReplicatedState {
             // The change that promotes a learner may carry the learner's whole record.
             return known.replica == new.replica ? nil : .alreadyMember(known.node)
         }
-        if let holder = member(named: new.name) {
+        if let holder = member(on: new.host) {
             guard holder.node == replaced else { return .nameHeld(holder.node) }
             members[holder.node]?.successor = new.node
         }
         members[new.node] = new
         members[new.node]?.joinedAtSeconds = clockSeconds
         members[new.node]?.lastProposalSeconds = clockSeconds
-        replaceable.remove(new.name)
+        replaceable.remove(new.host)
         pendingJoins[new.node] = nil
         return nil
     }
@@ -161,11 +166,12 @@ extension ReplicatedState {
         return .done
     }
 
-    /// Gives a member another name, unless a member has that name.
+    /// Gives a member another name, unless a member at its site has that name.
     private mutating func rename(_ node: NodeID, to new: String) {
-        let name = new.cut(toOctets: Member.textLimitOctets)
-        guard member(named: name) == nil, let former = members[node]?.name else { return }
-        members[node]?.name = name
+        guard let former = members[node]?.host else { return }
+        let host = HostID(new.cut(toOctets: Member.textLimitOctets), at: former.site)
+        guard member(on: host) == nil else { return }
+        members[node]?.host = host
         replaceable.remove(former)
         mutes.end(of: former)
     }
@@ -173,14 +179,19 @@ extension ReplicatedState {
     /// Decides whether a node may join. A node whose name is taken is kept in `pendingJoins`, so
     /// that people see it.
     mutating func apply(_ request: JoinRequest) -> Outcome {
+        var request = request
+        request.host = HostID(request.host.name, at: site(meantBy: request.host.site))
+        guard sites.contains(request.host.site) else {
+            return .refused(.unknownSite(request.host.site))
+        }
         if members[request.node] != nil {
             return .refused(.alreadyMember(request.node))
         }
         guard !formerMembers.contains(request.node) else {
             return .refused(.formerMember(request.node))
         }
-        guard let holder = member(named: request.name) else { return .admitted(replacing: nil) }
-        guard !replaceable.contains(request.name) else {
+        guard let holder = member(on: request.host) else { return .admitted(replacing: nil) }
+        guard !replaceable.contains(request.host) else {
             return .admitted(replacing: holder.node)
         }
         if pendingJoins[request.node] == nil, pendingJoins.count >= Self.pendingJoinLimit {
@@ -192,12 +203,10 @@ extension ReplicatedState {
         return .refused(.nameHeld(holder.node))
     }
 
-    /// The next node of this name takes the place of the one that has it.
-    mutating func allowReplacement(of name: String) -> Outcome {
-        guard member(named: name) != nil else {
-            return .refused(.unknownMember(.member(name)))
-        }
-        replaceable.insert(name)
+    /// The next node on this host takes the place of the one that is there.
+    mutating func allowReplacement(of host: HostID) -> Outcome {
+        guard member(on: host) != nil else { return .refused(.unknownMember(.member("\(host)"))) }
+        replaceable.insert(host)
         return .done
     }
 

@@ -95,7 +95,7 @@ extension NetworkResolver {
     /// Returns the tag that a guest on `bridge` needs to be in `vlan`; `nil` if the bridge or vnet
     /// adds the tag itself.
     package func tag(for vlan: VLANID?, on bridge: String) -> VLANID? {
-        guard let vlan, state.sdn.layout.vnets[bridge]?.vlan != vlan else { return nil }
+        guard let vlan, state.sdnLayout.vnets[bridge]?.vlan != vlan else { return nil }
         let bridgeAddsTag = state.links.values.contains { host in
             host.links.contains { $0.master == bridge && $0.kind == .vlan(vlan) }
         }
@@ -166,7 +166,7 @@ extension NetworkResolver {
     private func resolve(_ pool: ClaimPool, _ sightings: Sightings) -> KnownNetwork {
         var known = configured(pool)
         let configured = known.network
-        let vnets = state.sdn.layout.vnets
+        let vnets = state.sdnLayout.vnets
         let seen = Self.ranked(sightings, of: pool)
         known.ports = Set(seen.compactMap(\.port))
             .union(

@@ -12,7 +12,6 @@ package struct EncodedCommands: Hashable, Sendable {
         var message = MessageProposal()
         message.commands = commands.map(\.message)
         octets = Wire.encode(message)
-        // Any cluster will do: guests carry only their numbers.
-        _ = try Proposal(decoding: octets, cluster: ClusterID(high: 0, low: 0))
+        _ = try Proposal(decoding: octets)
     }
 }

@@ -6,7 +6,7 @@ extension ReplicatedState {
     package mutating func apply(
         proposal bytes: [UInt8], index: UInt64
     ) throws(ClusterStateError) -> Applied {
-        try apply(Proposal(decoding: bytes, cluster: cluster), index: index)
+        try apply(Proposal(decoding: bytes), index: index)
     }
 
     /// Applies a decoded proposal at a log index: its commands together, and at most once.

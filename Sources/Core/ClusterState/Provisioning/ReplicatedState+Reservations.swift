@@ -119,7 +119,7 @@ extension ReplicatedState {
         claimStore.active.put(
             Claim(
                 pool: wanted.pool, key: wanted.key, address: wanted.address, grantedAtIndex: index,
-                grantedAtSeconds: clockSeconds, expiresAtSeconds: nil))
+                grantedAtSeconds: clockSeconds, expiresAtSeconds: nil, site: sites.home))
         return nil
     }
 

@@ -48,6 +48,7 @@ extension Refusal: CustomStringConvertible {
         case .secretGood(let id): "secret \(id) is still good"
         case .unknownSecret(let id): "there is no secret \(id)"
         case .unusableSecret(let id): "no member could open secret \(id)"
+        case .unknownSite(let site): "there is no site \(site)"
         case .unknownGuest(let vmid): "there is no guest \(vmid)"
         case .noEntry(let address): "there is no entry for \(address)"
         case .changedSince(let subject): "\(subject) has changed since"
@@ -66,7 +67,7 @@ extension Refusal: CustomStringConvertible {
         case .claimsFull(let limit, let user):
             "no more than \(limit)\(user.map { " of \($0)'s" } ?? "") addresses can be claimed"
         case .unusableClaim(let flaw), .unusableRecord(let flaw), .unusableEdit(let flaw),
-            .beyondRights(let flaw), .outsideZone(let flaw):
+            .unusableSite(let flaw), .beyondRights(let flaw), .outsideZone(let flaw):
             "\(flaw)"
         case .addressTaken(let what), .nameTaken(let what), .heldByOther(let what): "\(what)"
         case .restored(let reason):
@@ -129,6 +130,7 @@ extension Refusal.Limit: CustomStringConvertible {
         case .secrets: "secrets that something is sealed with"
         case .networks: "networks"
         case .mutes: "mutes: there can be \(Mutes.limit)"
+        case .sites: "sites: there can be \(SiteTable.limit)"
         case .resolvers: "watched resolvers: there can be \(WatchedResolvers.limit)"
         case .keys: "keys: there can be \(UpdateKey.limit)"
         case .aliases: "aliases: an entry can have \(ManualEntry.aliasLimit)"
@@ -195,6 +197,8 @@ extension Refusal.Flaw: CustomStringConvertible {
         case .zoneWildcard(let name): "\(name) would answer for every guest that does not exist"
         case .revisionExpired: "that change is no longer kept"
         case .unreadable(let error): "\(error)"
+        case .duplicateSite(let site): "there is a site \(site) already"
+        case .missingSite(let site): "it lacks the site \(site)"
         case .otherCluster: "it is meant for another cluster"
         case .foreignName(let name, let zone): "\(name) is not in the zone \(zone)"
         case .zoneNotGranted(let zone): "the key has no rights in \(zone)"

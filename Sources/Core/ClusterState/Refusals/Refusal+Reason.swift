@@ -17,6 +17,9 @@ extension Refusal {
         case unknownMember = 10
         case tooMany = 11
         case formerMember = 12
+        // Sites.
+        case unknownSite = 900
+        case unusableSite = 901
         // Claims.
         case held = 20
         case inUse = 21
@@ -91,6 +94,8 @@ extension Refusal {
         case .unknownMember: .unknownMember
         case .tooMany: .tooMany
         case .formerMember: .formerMember
+        case .unknownSite: .unknownSite
+        case .unusableSite: .unusableSite
         case .held: .held
         case .inUse: .inUse
         case .excluded: .excluded

@@ -17,8 +17,10 @@ package indirect enum Refusal: Error, Hashable, Sendable {
     case unknownMember(Subject)
     case tooMany(Limit)
     case formerMember(NodeID)
+    case unknownSite(SiteID)
+    case unusableSite(Flaw)
     case held(Subject)
-    case inUse(vmid: UInt32)
+    case inUse(vmid: VMID)
     case excluded(IPAddress, use: AddressUse?)
     case outsideRange(IPAddress)
     case subnetFull(Subject)
@@ -42,7 +44,7 @@ package indirect enum Refusal: Error, Hashable, Sendable {
     case secretGood(id: UInt64)
     case unknownSecret(id: UInt64)
     case unusableSecret(id: UInt64)
-    case unknownGuest(vmid: UInt32)
+    case unknownGuest(vmid: VMID)
     case unusableEdit(Flaw)
     case noEntry(ScopedAddress)
     case addressTaken(Conflict)
@@ -87,8 +89,8 @@ extension Refusal {
         case ownClaim(Claim)
         case key(ClaimKey, at: IPAddress? = nil)
         case reservations(ReservationRemoval.Subject)
-        case guest(vmid: UInt32)
-        case guests(vmids: [UInt32])
+        case guest(vmid: VMID)
+        case guests(vmids: [VMID])
         case recordSet(RecordSetKey)
         case recordSets(count: Int, zone: DomainName)
         case record(StaticKey)
@@ -103,7 +105,7 @@ extension Refusal {
     /// The limit that a refused command would exceed.
     package enum Limit: Hashable, Sendable {
         case pendingJoins, backupBytes, secrets, networks, keys, entries, aliases, overrides, mutes
-        case resolvers
+        case resolvers, sites
     }
 
     /// An address or a name that an edit needs, and who or what has it.
@@ -124,6 +126,8 @@ extension Refusal {
         case commentTooLong, rootZone, keyCount, duplicateKeyTag, keyTooLong, missingKeyRole
         case refreshTooLong, duplicateSignedSet, revisionExpired, otherCluster, setQuota, dataQuota
         case notUnicast(MACAddress)
+        case missingSite(SiteID)
+        case duplicateSite(SiteID)
         case rangeOutside(CIDR)
         case finding(RecordFinding)
         case setsOutside(DomainName)

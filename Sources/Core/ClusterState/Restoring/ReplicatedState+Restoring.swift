@@ -40,9 +40,16 @@ extension ReplicatedState {
         zones.signAnew(by: keys)
     }
 
-    /// Why this cluster cannot continue from a backup: it has records, zones or keys that the
-    /// backup lacks. Those of the backup are accepted, so that a restore can be repeated.
+    /// Why this cluster cannot continue from a backup: it has sites, records, zones or keys that
+    /// the backup lacks. Those of the backup are accepted, so that a restore can be repeated.
     package func refusal(ofRestoring backup: ReplicatedState) -> Refusal? {
+        if sites.home != .lone,
+            let site = (sites.others.sorted() + [sites.home]).first(where: {
+                !backup.sites.contains($0)
+            })
+        {
+            return .unusableBackup(.missingSite(site))
+        }
         let statics = backup.zones.statics
         let notInBackup = zones.statics.sets.sets(differentFrom: statics.sets)
         if let key = notInBackup.map(\.key).min() { return .ownRecords(key) }
@@ -113,8 +120,11 @@ extension ReplicatedState {
     /// Replaces the state with a backup's, keeping this cluster's members and what it has learnt or
     /// given out since it was founded.
     mutating func replaceState(with backup: consuming ReplicatedState) -> [ZoneChange] {
-        let running = self
+        // A new cluster takes the place of the backup's home.
+        let isNamed = sites.home != .lone || backup.sites.home == .lone
+        let running = isNamed ? self : renamingSite(.lone, to: backup.sites.home)
         self = backup
+        sites.moveHome(to: running.sites.home)
         orderOffset = order
         carryOverMembership(from: running)
         rebaseLogIndexes()
@@ -170,8 +180,7 @@ extension ReplicatedState {
         settingsVersion = lastSettingsVersion
         guard !running.hosts.isEmpty else { return }
         let former = links
-        hosts = running.hosts
-        links = running.links
+        carryOverHosts(from: running)
         // A prefix that nobody knows would never end, nor would the backup's addresses in it.
         for (node, host) in former {
             links[node]?.prefixes.merge(host.prefixes) { new, old in

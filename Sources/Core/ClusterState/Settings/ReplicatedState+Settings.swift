@@ -153,11 +153,9 @@ extension ReplicatedState {
         rederive(resolvedSettings, SettingsReach(allOf: self))
     }
 
-    /// Replaces the hosts, and updates the zones to match.
-    mutating func setHosts(_ reported: [Host]) -> [ZoneChange] {
-        hosts = mergedHosts(reported)
-        forgetLinksOfFormerHosts()
-        return rederive(resolvedSettings, SettingsReach(of: settings, in: self))
+    /// Updates the zones after the hosts have changed.
+    mutating func rederiveForHosts() -> [ZoneChange] {
+        rederive(resolvedSettings, SettingsReach(of: settings, in: self))
     }
 
     private mutating func rederive(
@@ -166,7 +164,8 @@ extension ReplicatedState {
         for id in reach.guests {
             deriveClaims(id)
         }
-        updateFallbackNames()
+        doubtHostNames()
+        updateSubstituteNames()
         updateHostAddresses()
         processChangedAddresses()
         reassignStaticsToZones(under: resolved)
@@ -193,20 +192,21 @@ extension ReplicatedState {
             ?? mapped.first ?? hostsDomain
     }
 
-    /// The hosts with their names in our zones: in the domain that their first mapped address
-    /// belongs to, else in `hostDomain`.
+    /// The hosts with their names in our zones.
     func hostNames(under new: ClusterSettings) -> [ZoneSettings.NameServer] {
-        let hostsDomain = hostDomain(under: new)
-        return hosts.compactMap { host in
-            let mapped = host.addresses.lazy.compactMap { address in
-                new.naming.mapping(for: ScopedAddress(address))?.domain
+        hosts.compactMap { host in
+            hostName(of: host, under: new).map {
+                .init(name: $0, addresses: host.addresses, isAnswering: host.isNameServer)
             }
-            guard let domain = mapped.first ?? hostsDomain,
-                let name = HostLabel(host.name)?.name(in: domain)
-            else { return nil }
-            return ZoneSettings.NameServer(
-                name: name, addresses: host.addresses, isAnswering: host.isNameServer)
         }
+    }
+
+    /// A host's name in the domain that its first mapped address belongs to, else in `hostDomain`.
+    func hostName(of host: Host, under new: ClusterSettings) -> DomainName? {
+        let mapped = host.addresses.lazy.compactMap { address in
+            new.naming.mapping(for: ScopedAddress(address))?.domain
+        }
+        return (mapped.first ?? hostDomain(under: new)).flatMap { host.label?.name(in: $0) }
     }
 
     /// The domain for hosts outside mapped networks under new settings. It stays the same while a

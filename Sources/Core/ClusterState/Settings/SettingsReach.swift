@@ -28,7 +28,7 @@ struct SettingsReach {
             self.init(allOf: state)
             return
         }
-        let new = joined.withRoutingDomains(from: state.sdn.layout)
+        let new = joined.withRoutingDomains(from: state.sdnLayout)
         self.init(change, of: Self.poolsWithOtherDomains(from: old, to: new, change), in: state)
     }
 

@@ -10,9 +10,9 @@ typealias SnapshotRecord = MessageSnapshotRecord.OneOf_Record
 // The records of a snapshot, except guests, claims and what is pending.
 
 extension ReplicatedState {
-    /// The header, members, nodes that wait to join, proposals and secrets.
+    /// The header, sites, members, nodes that wait to join, proposals and secrets.
     var headRecords: [SnapshotRecord] {
-        var records: [SnapshotRecord] = [.header(header)]
+        var records: [SnapshotRecord] = [.header(header)] + siteRecords
         records += members.sorted { $0.key < $1.key }.map { .member($1.message) }
         records += pendingJoins.sorted { $0.key < $1.key }.map { .pendingJoin($1.message) }
         records += proposalLedgers.sorted { $0.key < $1.key }.map { node, ledger in
@@ -34,12 +34,13 @@ extension ReplicatedState {
         message.lastSettingsVersion = lastSettingsVersion
         if let pendingSettings { message.pendingSettings = pendingSettings.message }
         message.hosts = hosts.map(\.message)
-        message.sdn = sdnPublishing.message
-        if let whole = sdn.asFullChange { message.sdnNetworks = whole.message }
+        message.homeSite = sites.home.name
+        message.sdn = sdn.publishing(at: sites.home).message
+        if let whole = sdn.fullChange(at: sites.home) { message.sdnNetworks = whole.message }
         message.isPublishingPaused = isPublishingPaused
         message.voters = voters
         message.learners = learners
-        message.replaceable = replaceable.sorted()
+        message.replaceable = replaceable.map(\.description).sorted()
         message.formerMembers = formerMembers.map(\.message)
         message.staticVersion = staticIndex.version
         if let formerCluster { message.marks = formerCluster.message }
@@ -117,7 +118,9 @@ extension ReplicatedState {
         level = header.level
         leaderTerm = header.leaderTerm
         cluster = header.hasCluster ? ClusterID(header.cluster) : nil
-        sdn.apply(try SDNChange(header.sdnNetworks))
+        sites.home = try SiteID(field: header.homeSite, "snapshot.home_site")
+        sdn.apply(try SDNChange(header.sdnNetworks), at: sites.home)
+        sdn.setPublishing(try SDNPublishing(header.sdn), at: sites.home)
         configuredSettings = try ClusterSettings(header.settings)
         settingsVersion = header.settingsVersion
         lastSettingsVersion = header.lastSettingsVersion
@@ -126,11 +129,10 @@ extension ReplicatedState {
         for host in header.hosts {
             hosts.append(try Host(host))
         }
-        sdnPublishing = try SDNPublishing(header.sdn)
         isPublishingPaused = header.isPublishingPaused
         voters = header.voters
         learners = header.learners
-        replaceable = Set(header.replaceable)
+        replaceable = Set(header.replaceable.map { HostID($0, usual: .lone) })
         formerMembers = header.formerMembers.map(NodeID.init)
         staticIndex.version = header.staticVersion
         formerCluster = header.hasMarks ? ClusterID(header.marks) : nil

@@ -25,6 +25,8 @@ package struct SnapshotReader {
     private var provisioned = ProvisionedRecords()
     private var statics = StaticRecords()
     private let replayRules: ((UInt32) -> ReplayRules)?
+    /// Gives a site another name in all that is read.
+    var renaming: SiteRenaming?
 
     /// - Parameter replayRules: gives the rules for a snapshot below `knownLevels`, which is
     ///   refused without them.
@@ -104,15 +106,21 @@ package struct SnapshotReader {
 extension SnapshotReader {
     private mutating func load(record bytes: [UInt8]) throws(ClusterStateError) {
         let message: MessageSnapshotRecord = try Wire.decode(bytes, "the snapshot")
-        guard let record = message.record else { throw .unknownField(what: "the snapshot") }
+        guard var record = message.record else { throw .unknownField(what: "the snapshot") }
         try checkOrder(record)
+        renaming?.apply(to: &record)
+        try load(record)
+    }
+
+    private mutating func load(_ record: SnapshotRecord) throws(ClusterStateError) {
         switch record {
         case .header(let header): try load(header)
+        case .site(let message): try state.restore(message)
         case .member(let message):
             let member = try Member(message)
             state.members[member.node] = member
         case .pendingJoin(let message):
-            let join = PendingJoin(message)
+            let join = try PendingJoin(message)
             state.pendingJoins[join.request.node] = join
         case .proposals(let message):
             state.proposalLedgers[NodeID(message.node)] = try ProposalLedger(message)
@@ -147,7 +155,7 @@ extension SnapshotReader {
         case .signedSets(let message): try load(message)
         case .zoneChange(let message): try load(message)
         case .guestLedger(let message): try state.restore(message)
-        case .hostLinks(let message): state.links[message.node] = try HostLinks(message)
+        case .hostLinks(let message): try state.restore(message)
         case .networkDevices(let message) where message.isBehindGuests:
             try state.deviceStore.behindGuests.restore(message)
         case .networkDevices(let message): try state.deviceStore.devices.restore(message)
@@ -223,9 +231,8 @@ extension SnapshotReader {
     }
 
     private mutating func load(_ message: MessageGuestEntry) throws(ClusterStateError) {
-        guard let cluster = state.cluster else { throw .invalidValue(field: "snapshot.guests") }
         if state.guests.isEmpty { state.zones = ZoneSet(serials: serials) }
-        try state.restore(try GuestEntry(message, cluster: cluster))
+        try state.restore(try GuestEntry(message))
     }
 
     /// Checks the order of records: the header comes first and once, the other kinds in the order
@@ -234,7 +241,7 @@ extension SnapshotReader {
         let rank =
             switch record {
             case .header: 1
-            case .member: 2
+            case .site, .member: 2
             case .pendingJoin: 3
             case .proposals, .secret: 4
             case .serial: 5

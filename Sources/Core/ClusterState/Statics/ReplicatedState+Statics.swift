@@ -310,7 +310,7 @@ extension ReplicatedState {
 
     /// Updates the zones after claims or static sets have changed.
     mutating func commitZones() -> [ZoneChange] {
-        updateFallbackNames()
+        updateSubstituteNames()
         processChangedAddresses()
         let changes = zones.commit(atSeconds: clockSeconds)
         markPending(changes)

@@ -126,7 +126,7 @@ package struct ZoneUndoPlan: Sendable {
             /// The former set cannot exist beside records that were added since.
             case excluded
             /// A guest has the name by now.
-            case ofGuest(UInt32)
+            case ofGuest(VMID)
             /// It is an entry's record, and this is why the entry cannot have its former address.
             case addressTaken(ScopedAddress, obstacle: String)
             /// The zone itself has records that were given since.

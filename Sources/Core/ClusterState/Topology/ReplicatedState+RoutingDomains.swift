@@ -20,9 +20,9 @@ extension ClusterSettings {
 }
 
 extension ReplicatedState {
-    mutating func apply(_ change: SDNChange) {
+    mutating func apply(_ change: SDNChange, at site: SiteID) {
         let former = settings.networks + sdn.networks
-        sdn.apply(change)
+        sdn.apply(change, at: site)
         moveClaims(since: former)
     }
 
@@ -32,7 +32,7 @@ extension ReplicatedState {
         let global = ClaimPool(prefix)
         let same = (settings.networks + sdn.networks).filter { $0.prefix == prefix }
         guard Set(same.map(\.pool)).count == 1, let network = same.first,
-            network.routingDomain == sdn.layout.routingDomain(of: network)
+            network.routingDomain == sdnLayout.routingDomain(of: network)
         else { return global }
         let isDeclaredGlobal = configuredSettings.withAddedNetworksMerged.networks.contains {
             $0.pool == global
@@ -92,7 +92,7 @@ extension ReplicatedState {
     private func inheritsGlobalClaims(_ network: Network) -> Bool {
         let global = ClaimPool(network.prefix)
         return network.pool != global && claimStore.active.poolCounts[global] != nil
-            && network.routingDomain == sdn.layout.routingDomain(of: network)
+            && network.routingDomain == sdnLayout.routingDomain(of: network)
             && !hasGuests(in: global) && !configuredNetworks.mappedPools.contains(global)
             && (settings.networks + sdn.networks).allSatisfy {
                 $0.prefix != network.prefix || $0.pool == network.pool

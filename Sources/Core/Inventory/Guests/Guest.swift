@@ -72,12 +72,15 @@ package struct Guest: Hashable, Sendable {
         self.node = node
     }
 
+    /// The host that owns the guest.
+    package var host: HostID { HostID(node, at: id.site) }
+
     /// "VM 103" or "CT201": what Proxmox shows for this guest when it has no name. Never published
     /// in DNS, even if somebody typed it.
     package var syntheticName: String {
         switch kind {
-        case .qemu: "VM \(id.vmid)"
-        case .lxc: "CT\(id.vmid)"
+        case .qemu: "VM \(id.vmid.number)"
+        case .lxc: "CT\(id.vmid.number)"
         }
     }
 

@@ -73,18 +73,3 @@ extension GuestInterface {
             }?.attachment
     }
 }
-
-/// A Proxmox host, which is published under its own name and serves as name server.
-package struct Host: Hashable, Sendable {
-    /// The node's name in Proxmox.
-    package var name: String
-    /// The host's addresses on the cluster's network, sorted.
-    package var addresses: [IPAddress]
-    /// Whether NS records may name the host. Set by the replicated state, never by a report.
-    package var isNameServer = true
-
-    package init(name: String, addresses: [IPAddress]) {
-        self.name = name
-        self.addresses = addresses
-    }
-}

@@ -130,6 +130,9 @@ extension DomainName: CustomStringConvertible {
 
     /// The name without the dot at the end.
     package var undotted: String { String(description.dropLast()) }
+
+    /// The first label as it is, without escapes; empty for the root.
+    package var firstLabelText: String { String(decoding: labels.first ?? [], as: UTF8.self) }
 }
 
 extension DomainName: Comparable {

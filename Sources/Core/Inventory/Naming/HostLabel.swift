@@ -14,6 +14,11 @@ package struct HostLabel: Hashable, Sendable {
         self.text = text.asciiLowercased
     }
 
+    /// "web-lab" for "web" at the site "lab". A long label is cut to make room for the site.
+    package func marked(with site: SiteID) -> HostLabel {
+        HostLabel("\(text.prefix(62 - site.name.count))-\(site)") ?? self
+    }
+
     /// Whether a text is legal labels between dots, at most 253 octets; a dot may end it.
     package static func isHostName(_ text: some StringProtocol) -> Bool {
         let name = text.hasSuffix(".") ? text.dropLast() : text[...]

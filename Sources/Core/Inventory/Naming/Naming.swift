@@ -10,6 +10,7 @@ package struct Naming {
     private var claimed: Set<Publication.Claim> = []
     private var found: Set<Publication.Finding> = []
     private var inherited: InheritedDomains
+    private var yielded = YieldedNames()
     /// The address families in which the guest has a mapped address.
     private var mappedFamilies: Set<AddressFamily> = []
     /// The addresses in the guest's Proxmox configuration, keyed by NIC.
@@ -38,9 +39,11 @@ package struct Naming {
         of guest: Guest, under policy: NamingPolicy, by rules: DerivationRules = .latest,
         nowSeconds: UInt64,
         firstSeen: @escaping (ScopedAddress) -> UInt64,
-        hasMoved: @escaping (ScopedAddress) -> Bool = { _ in false }, isHostNameTaken: Bool = false
+        hasMoved: @escaping (ScopedAddress) -> Bool = { _ in false }, isHostNameTaken: Bool = false,
+        yielding: YieldedNames = YieldedNames()
     ) -> Publication {
         var naming = Naming(guest, policy, rules)
+        naming.yielded = yielding
         if let problem = guest.settingsProblem {
             naming.recordFinding("notes", .badSettings(problem))
         }
@@ -225,7 +228,21 @@ extension Naming {
         if verdict.isIPv4, let domain = domain ?? name.parent {
             inherited.recordName(verdict, in: domain)
         }
-        return .success(name)
+        return chosen.isAssigned ? .success(name) : givingWay(name)
+    }
+
+    /// The name itself, or "web-lab" in place of a "web" that another site has.
+    private mutating func givingWay(_ name: DomainName) -> Result<DomainName, Withholding> {
+        guard yielded.contains(name), let domain = name.parent,
+            let label = HostLabel(name.firstLabelText)?.marked(with: guest.id.site)
+        else { return .success(name) }
+        publication.yieldedNames.insert(name)
+        // A label that had to be cut may come out the same.
+        guard let marked = label.name(in: domain), marked != name else {
+            return .failure(.tooLong(label.text))
+        }
+        let reason = objection(to: marked, isRequested: false, domain: domain, address: nil)
+        return reason.map(Result.failure) ?? givingWay(marked)
     }
 
     /// Why this guest may not have a name; `nil` if it may.

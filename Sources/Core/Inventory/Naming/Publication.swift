@@ -118,6 +118,8 @@ package struct Publication: Hashable, Sendable {
     package var claims: [Claim] = []
     /// The claimed names that the operator has set.
     package var assignedNames: Set<DomainName> = []
+    /// The names that the guest leaves to another site, and has with its own site in them.
+    package internal(set) var yieldedNames: Set<DomainName> = []
     /// What is not published, in the order in which it was found.
     package var findings: [Finding] = []
     /// When time alone changes the verdict on an address, in seconds since 1970; `nil` for never.

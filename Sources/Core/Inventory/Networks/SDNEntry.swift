@@ -13,7 +13,9 @@ package struct SDNEntry: Hashable, Sendable {
     package let key: Key
     package let mac: MACAddress?
     /// The guest that Proxmox gave the address to; `nil` if a person entered it, or for a gateway.
-    package let vmid: UInt32?
+    package let guestNumber: UInt32?
+    /// The site whose SDN has the entry. Set by the replicated state, never by a report.
+    package var site = SiteID.lone
     /// A legal host name of at most 63 bytes.
     package let hostName: String?
 
@@ -28,11 +30,13 @@ package struct SDNEntry: Hashable, Sendable {
         guard SDNLayout.isName(zone) else { return nil }
         key = Key(zone: zone, address: address)
         self.mac = mac?.bits == 0 ? nil : mac
-        self.vmid = vmid == 0 ? nil : vmid
+        guestNumber = vmid == 0 ? nil : vmid
         self.hostName = hostName.flatMap {
             $0.utf8.count < 64 && HostLabel.isHostName($0) ? $0 : nil
         }
     }
+
+    package var vmid: VMID? { guestNumber.map { VMID($0, at: site) } }
 
     /// The address's owner for display: guest, MAC address or host name; `nil` if there is none.
     package var owner: String? { vmid.map { "guest \($0)" } ?? mac?.description ?? hostName }

@@ -49,7 +49,9 @@ package struct IPAMPlanRequest: Sendable {
     package var leftOut: Set<GuestID> = []
     /// VMIDs whose guests Proxmox is still creating. Objects of earlier guests with these numbers
     /// wait, since the new guest may be the same one made anew.
-    package var unsettled: Set<UInt32> = []
+    package var unsettled: Set<VMID> = []
+    /// The site whose guests these are, and which the marks at the server stand for.
+    package var site = SiteID.lone
     /// The addresses allocated at the server for claims, which guests take over.
     package var claims = ClaimedAddresses()
     /// The guests' names in reverse DNS, if a server may look them up.

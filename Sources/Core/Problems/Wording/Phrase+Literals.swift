@@ -1,3 +1,5 @@
+package import Inventory
+
 /// In a literal, backticks enclose a `ShellCommand`:
 ///
 ///     "if it is gone for good, run `pipamctl cluster remove \(name)`"
@@ -82,7 +84,7 @@ extension Phrase: ExpressibleByStringInterpolation {
         }
 
         /// Adds a guest by its VMID.
-        package mutating func appendInterpolation(guest vmid: UInt32) {
+        package mutating func appendInterpolation(guest vmid: VMID) {
             parts.append(.guest(vmid))
         }
 

@@ -1,3 +1,5 @@
+package import Inventory
+
 /// Text for people that knows which of its parts are commands and names, so that no view has to
 /// guess. It is written in lower case and without a full stop, as the log shows it.
 package struct Phrase: Hashable, Sendable {
@@ -10,7 +12,7 @@ package struct Phrase: Hashable, Sendable {
         /// A domain name. In a sentence it loses its final dot, which would read as a full stop.
         case domainName(String)
         /// A guest of which only the VMID is known. A sentence adds its name.
-        case guest(UInt32)
+        case guest(VMID)
         case command(ShellCommand)
         /// Words that may contain a command, such as an error's remedy. They are not wrapped, and
         /// get no full stop.
@@ -28,7 +30,7 @@ package struct Phrase: Hashable, Sendable {
     /// The phrase as a sentence. After a command there is no full stop, so that it can be pasted.
     ///
     /// - Parameter label: what to call the guest with a VMID; `nil` if it is unknown.
-    package func sentence(label: (UInt32) -> String? = { _ in nil }) -> Phrase {
+    package func sentence(label: (VMID) -> String? = { _ in nil }) -> Phrase {
         var parts = parts.map { part -> Part in
             switch part {
             case .domainName(let name): .value(name.hasSuffix(".") ? String(name.dropLast()) : name)

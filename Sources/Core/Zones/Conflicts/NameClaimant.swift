@@ -104,7 +104,8 @@ extension NameClaimant {
     /// name is: a guest's own, a service's or an alias. Of the guests that claim it as that, a
     /// running one gets it first, then one whose interface is plugged in, then the earliest.
     /// Destroyed guests, and aliases without a target, count only if nobody else claims the name. A
-    /// modest claim does not count against an earlier one, nor does that of an isolated copy.
+    /// modest claim does not count against an earlier one, nor does that of an isolated copy or
+    /// from another site.
     ///
     /// - Parameter holdingTargets: selects the guests that have the names that their aliases point
     ///   at.
@@ -114,7 +115,7 @@ extension NameClaimant {
         let living = rivals.filter { $0.presence != .gone }
         var counted = living.isEmpty ? rivals : living
         if living.contains(where: \.isAssigned) { counted = living.filter(\.isAssigned) }
-        counted = withoutCopies(counted)
+        counted = withoutCopies(atFirstSite(counted))
         if let earliest = counted.filter({ !$0.isModest }).map(\.order).min() {
             counted.removeAll { $0.isModest && $0.order >= earliest }
         }
@@ -127,6 +128,14 @@ extension NameClaimant {
             return first(among: counted)
         }
         return counted.filter { $0.rank == first.rank }.min { $0.strength < $1.strength }
+    }
+
+    /// Drops the guests of other sites than the first one's, unless the name is a service's.
+    private static func atFirstSite(_ rivals: [NameClaimant]) -> [NameClaimant] {
+        guard rivals.contains(where: { $0.guest.site != rivals[0].guest.site }),
+            let first = first(among: rivals), !first.isService
+        else { return rivals }
+        return rivals.filter { $0.guest.site == first.guest.site }
     }
 
     /// Drops isolated clones: guests without an uplink, if a guest with an uplink and the same

@@ -158,7 +158,7 @@ extension ZoneSet {
     /// For each guest whose host name (from its operating system or its notes) was touched since
     /// the last commit, whether that name is in use by something else, in any of its domains.
     package var touchedHostNames: [GuestID: Bool] {
-        var names = touched.claimedNames.union(touched.names)
+        var names = touchedClaimedNames
         let guests = Set(names.flatMap(requesters).map(\.guest))
         if settings.rules.derivesAffectedOnly {
             names = Set(guests.flatMap(index.claims).map(\.claim.name))

@@ -21,7 +21,7 @@ extension FrameWriter {
         put(entry.key.zone)
         put(entry.key.address)
         put(entry.mac?.bits ?? 0)
-        put(entry.vmid ?? 0)
+        put(entry.guestNumber ?? 0)
         put(entry.hostName ?? "")
     }
 }

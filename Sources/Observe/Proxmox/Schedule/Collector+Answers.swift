@@ -93,7 +93,8 @@ extension Collector {
         // It may have moved or gone while it was asked.
         guard guests[place.vmid]?.entry.place == place,
             let configuration = understood(
-                GuestConfiguration(data, kind: place.kind), call, .guest(place.vmid))
+                GuestConfiguration(data, kind: place.kind), call, .guest(VMID(place.vmid, at: site))
+            )
         else { return }
         guests[place.vmid]?.record(configuration, now: now)
         cycle.touched.insert(place.vmid)
@@ -140,14 +141,16 @@ extension Collector {
                 // This also shows whether the node answers.
                 askInSurvey(.network(node: name))
             } else {
-                cycle.problems.insert(.hostOffline(name))
+                cycle.problems.insert(.hostOffline(HostID(name, at: site)))
             }
         }
         beginProofs()
     }
 
     private mutating func applyNetwork(_ data: JSONValue, of node: String, _ call: Call) {
-        guard let network = understood(NodeNetwork(data), call, .host(node)) else { return }
+        guard let network = understood(NodeNetwork(data), call, subject(ofNode: node)) else {
+            return
+        }
         let known = topology.networks[node]
         // If there are changes that are not applied, what was read before them still holds.
         guard known != network, known == nil || !network.isStaged else { return }
@@ -210,7 +213,7 @@ extension Collector {
 
     /// Keeps a guest that exists but is not listed, and reports the problem.
     mutating func keep(_ place: GuestPlace, _ evidence: String) {
-        cycle.problems.insert(.guestNotListed(place.vmid, doubt: "but \(evidence)"))
+        cycle.problems.insert(.guestNotListed(VMID(place.vmid, at: site), doubt: "but \(evidence)"))
     }
 
     // MARK: Helpers

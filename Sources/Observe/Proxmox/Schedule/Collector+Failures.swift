@@ -76,12 +76,12 @@ extension Collector {
             if case .refused(_, 400, _) = error {
                 keep(place, "the cluster has a guest with its VMID")
             } else {
-                cycle.problems.insert(Problem(.guest(place.vmid), error))
+                cycle.problems.insert(Problem(.guest(VMID(place.vmid, at: site)), error))
             }
         case .configuration(let place), .presence(let place):
-            cycle.problems.insert(Problem(.guest(place.vmid), error))
+            cycle.problems.insert(Problem(.guest(VMID(place.vmid, at: site)), error))
         case .network(let node):
-            cycle.problems.insert(Problem(.host(node), error))
+            cycle.problems.insert(Problem(subject(ofNode: node), error))
         case .subnets:
             // What was known of them stays. `PrivilegeCheck` reports a missing privilege.
             if case .refused(_, 500, _) = error { cycle.problems.insert(Problem(.api, error)) }

@@ -12,7 +12,7 @@ import ProxmoxGuests
 /// full collection may extend over several collections of changes.
 struct Collector {
     let settings: ProxmoxSettings
-    let cluster: ClusterID
+    let site: SiteID
     var queue: CallQueue
     var guests: [UInt32: TrackedGuest] = [:]
     var topology: Topology
@@ -65,9 +65,9 @@ struct Collector {
         var problems: Set<Problem> = []
     }
 
-    init(settings: ProxmoxSettings, cluster: ClusterID) {
+    init(settings: ProxmoxSettings, site: SiteID) {
         self.settings = settings
-        self.cluster = cluster
+        self.site = site
         queue = CallQueue(
             maximumCalls: settings.maximumCalls, maximumAgentCalls: settings.maximumAgentCalls)
         topology = Topology(routingDomains: settings.routingDomains)
@@ -133,8 +133,8 @@ struct Collector {
         _ depth: CollectionDepth, in scope: CollectionScope = .cluster, list: ResourceList,
         digest: ListDigest? = nil, known: [GuestID: GuestPlace], now: ContinuousClock.Instant
     ) {
-        let known = known.filter { scope.contains($0.value.node) }
-        self.known = Dictionary(grouping: known.keys, by: \.vmid)
+        let known = known.filter { $0.key.site == site && scope.contains($0.value.node) }
+        self.known = Dictionary(grouping: known.keys, by: \.vmid.number)
         beginCycle(depth, scope)
         followed = list.isComplete ? digest.map { ($0.value(in: scope), scope) } : nil
         if !list.isComplete {
@@ -287,7 +287,7 @@ struct Collector {
     mutating func finish(
         isLate: Bool, leavingNewcomersAt now: ContinuousClock.Instant? = nil
     ) -> Collection {
-        let builder = ReportBuilder(cluster: cluster, topology: topology, health: health)
+        let builder = ReportBuilder(site: site, topology: topology, health: health)
         var collection = Collection()
         collection.hostList = status?.hostList
         if cycle.scope.includesHosts, let status {
@@ -302,7 +302,7 @@ struct Collector {
         collection.reports = cycle.touched.sorted().compactMap { vmid in
             guests[vmid].flatMap(builder.report)
         }
-        for vmid in collection.reports.map(\.guest.id.vmid) {
+        for vmid in collection.reports.map(\.guest.id.vmid.number) {
             guests[vmid]?.wasReported = true
             collection.pollTimes[vmid] = guests[vmid]?.polledAt
         }
@@ -312,7 +312,7 @@ struct Collector {
         collection.gone = cycle.gone.sorted()
         collection.missesGuests = cycle.missesGuests
         for (node, error) in health.problems where concerns(node) {
-            cycle.problems.insert(Problem(.host(node), error))
+            cycle.problems.insert(Problem(subject(ofNode: node), error))
         }
         if isLate { cycle.problems.insert(lateProblem) }
         endSurvey(isLate: isLate, &collection)
@@ -329,6 +329,13 @@ struct Collector {
         return collection
     }
 
+    private func tooManyAddresses(_ number: UInt32) -> Problem {
+        .tooManyAddresses(VMID(number, at: site))
+    }
+
+    /// A node as the subject of a problem.
+    func subject(ofNode node: String) -> Problem.Subject { .host("\(HostID(node, at: site))") }
+
     /// Whether a node's silence matters here. A node that left the cluster, or whose guests another
     /// agent reads by now, is not asked again, so its silence would never end.
     private func concerns(_ node: String) -> Bool {
@@ -340,13 +347,13 @@ struct Collector {
     private mutating func endSurvey(isLate: Bool, _ collection: inout Collection) {
         survey?.problems.formUnion(cycle.problems)
         let touched = cycle.touched.filter { guests[$0]?.isCrowded == true }
-        collection.problems = cycle.problems.union(touched.map(Problem.tooManyAddresses)).sorted()
+        collection.problems = cycle.problems.union(touched.map(tooManyAddresses)).sorted()
         guard let survey, isLate || cycle.failure != nil || survey.calls.isEmpty else { return }
         collection.endsFullCollection = true
         if cycle.scope.includesHosts, cycle.failure == nil {
             collection.sdn = subnets.report(topology.sdn, seesAll: permissions?.seesSDN ?? false)
         }
-        let crowded = guests.filter(\.value.isCrowded).keys.map(Problem.tooManyAddresses)
+        let crowded = guests.filter(\.value.isCrowded).keys.map(tooManyAddresses)
         let excess = collection.sdn?.layout?.exceedsLimit == true ? [Problem.tooManySubnets] : []
         collection.problems = survey.problems.union(crowded).union(excess).sorted()
         self.survey = nil

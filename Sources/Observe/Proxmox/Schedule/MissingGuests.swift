@@ -21,7 +21,7 @@ struct MissingGuests {
     /// Finds the known guests that are missing in a complete list.
     init(known: [GuestID: GuestPlace], listed: ResourceList) {
         guard listed.isComplete else { return }
-        absent = known.filter { !listed.contains($0.key.vmid) }
+        absent = known.filter { !listed.contains($0.key.vmid.number) }
     }
 
     /// The calls that prove that guests are gone, or the reasons why that is impossible now.
@@ -69,14 +69,15 @@ struct MissingGuests {
 
     private static func unproven(_ id: GuestID, _ place: GuestPlace, isMember: Bool) -> Problem {
         let state = isMember ? "is offline" : "is not a member of the cluster any more"
+        let host = "\(HostID(place.node, at: id.site))"
         let remedy: Remedy =
             isMember
             ? "bring the node back, or delete it from Proxmox if it is gone for good"
-            : "if it is gone for good, run `pipamctl guest forget --host \(place.node)`"
+            : "if it is gone for good, run `pipamctl guest forget --host \(host)`"
         return .guestNotListed(
             id.vmid, doubt: "and its last node \(place.node) \(state)",
             remedies: [remedy],
-            absentHosts: isMember ? [place.node] : [])
+            absentHosts: isMember ? [host] : [])
     }
 
     /// The guests that are gone if nothing is at this place.

@@ -3,7 +3,7 @@ import ProxmoxGuests
 
 /// Makes reports from what is known of guests.
 struct ReportBuilder {
-    let cluster: ClusterID
+    let site: SiteID
     let topology: Topology
     let health: NodeHealth
 
@@ -13,7 +13,7 @@ struct ReportBuilder {
         let entry = tracked.entry
         var guest = Guest(
             id: GuestID(
-                cluster: cluster, vmid: entry.place.vmid, incarnation: configuration.incarnation),
+                vmid: VMID(entry.place.vmid, at: site), incarnation: configuration.incarnation),
             kind: entry.place.kind, node: entry.place.node)
         guest.name = configuration.name
         guest.hostName = tracked.hostName

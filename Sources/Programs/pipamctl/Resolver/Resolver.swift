@@ -99,7 +99,7 @@ struct Resolver: AsyncParsableCommand {
                 }
                 let resolvers = try server.map { [$0] } ?? ResolverConfiguration.servers()
                 let answer = try await check.run(
-                    for: try await client.answer(to: GuestAPI.show(number)), at: resolvers,
+                    for: try await client.answer(to: GuestAPI.show(.init(number))), at: resolvers,
                     router: router ?? LostReverseNames.router())
                 let agents = forwarding.servers.flatMap(\.endpoints)
                 let unwatched = resolvers.filter {

@@ -274,7 +274,7 @@ extension NetBoxComparison {
         if merge.writes[.name] != nil, let name = row.fields[.name],
             wanted.isName(name, ofOtherThan: guest.id)
         {
-            let between = "renamed (\(guest.id.vmid)) \(row.id)"
+            let between = "renamed (\(guest.id.vmid.number)) \(row.id)"
             written[NetBoxField.name.rawValue] = between
             operation.body = [NetBoxField.name.rawValue: .string(between)]
         }

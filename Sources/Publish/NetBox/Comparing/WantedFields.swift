@@ -30,7 +30,7 @@ struct WantedFields: Sendable {
         for (_, guest) in ranked.sorted(by: { ($0.0, $0.1.id) < ($1.0, $1.1.id) }) {
             var name = Self.plainName(of: guest)
             if name.isEmpty || !taken.insert(name.lowercased()).inserted {
-                let suffix = " (\(guest.id.vmid))"
+                let suffix = " (\(guest.id.vmid.number))"
                 name = name.prefix(Self.maximumNameLength - suffix.count) + suffix
                 taken.insert(name.lowercased())
             }

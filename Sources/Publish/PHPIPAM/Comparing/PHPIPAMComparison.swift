@@ -336,7 +336,7 @@ extension PHPIPAMComparison {
         let name = address.name?.description.lowercased() ?? guest.name.lowercased()
         fields[.hostname] = name.hasSuffix(".") ? String(name.dropLast()) : name
         fields[.mac] = interface.mac?.description
-        fields[.owner] = Self.owner(guest.name, guest.id.vmid)
+        fields[.owner] = Self.owner(guest.name, guest.id.vmid.number)
         switch guest.runState {
         case .running, .paused: fields[.tag] = Self.used
         case .stopped: fields[.tag] = Self.offline

@@ -43,6 +43,8 @@ package struct AddressClaim: Codable, Hashable, Sendable {
     package var name: String?
     /// The VMID of the guest that the claim is for, if known.
     package var vmid: UInt32?
+    /// The guest's site; missing while there is only one.
+    package var site: String?
 
     package init(
         address: String, subnet: String, routingDomain: String = "global", key: String,
@@ -164,6 +166,8 @@ package struct AddressConflict: Codable, Hashable, Sendable {
     package let holder: String?
     /// The VMID of the guest that uses the address.
     package var vmid: UInt32?
+    /// The guest's site; missing while there is only one.
+    package var site: String?
     /// The Proxmox name of the guest that uses the address.
     package var guestName: String?
     /// What a claim of the address would have given that guest.

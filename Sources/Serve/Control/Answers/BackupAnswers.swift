@@ -1,3 +1,5 @@
+package import Inventory
+
 /// When this host last made a backup.
 package struct BackupStatus: Codable, Hashable, Sendable {
     /// When its newest backup of this cluster was made, in seconds since 1970; missing if there is
@@ -129,20 +131,23 @@ extension RestoreAnswer {
 }
 
 /// The answer of `POST /v1/guests/{vmid}/hide` and `.../unhide`.
-package struct GuestHideAnswer: EditResponse, Codable, Hashable {
+package struct GuestHideAnswer: GuestReference, EditResponse, Codable, Hashable {
     /// The log index of the state that this answer describes.
     package let index: LogIndex
     /// The guest's number in Proxmox.
     package let vmid: UInt32
+    /// The guest's site; missing while there is only one.
+    package let site: String?
     /// Whether the guest is hidden, so that none of its names and addresses are published.
     package let isHidden: Bool
     /// The names that were removed from the zones, or published again.
     package let names: [String]
     package var edit: EditReport?
 
-    package init(index: UInt64, vmid: UInt32, isHidden: Bool, names: [String]) {
+    package init(index: UInt64, vmid: VMID, isHidden: Bool, names: [String]) {
         self.index = index
-        self.vmid = vmid
+        self.vmid = vmid.number
+        site = vmid.site.key
         self.isHidden = isHidden
         self.names = names
     }

@@ -1,3 +1,5 @@
+package import Inventory
+
 /// A guest's name that the operator has given to something else, such as a reverse proxy.
 /// - Name: CededName
 package struct CededNameAnswer: Codable, Hashable, Sendable {
@@ -18,7 +20,7 @@ package struct CededNameAnswer: Codable, Hashable, Sendable {
     package var sentence: String { "\(name) leads to \(leadsTo.joined(separator: " and "))" }
 
     /// How the guest gets a name again.
-    package func offer(to vmid: UInt32) -> String {
+    package func offer(to vmid: VMID) -> String {
         "to give the machine a second name, run pipamctl guest set \(vmid) --name \(proposal)"
     }
 }

@@ -1,3 +1,5 @@
+package import Inventory
+
 /// An event, one line of `GET /v1/events`.
 package struct Event: Codable, Hashable, Sendable {
     /// Events are numbered from 1, starting anew with the agent; 0 until it is recorded.
@@ -12,6 +14,8 @@ package struct Event: Codable, Hashable, Sendable {
     package let remedy: String?
     /// The number of the guest that the event concerns.
     package let guest: UInt32?
+    /// The guest's site; missing while there is only one.
+    package let site: String?
     /// The provider that the event concerns.
     package let provider: String?
     /// The zone that the event concerns.
@@ -21,14 +25,15 @@ package struct Event: Codable, Hashable, Sendable {
 
     package init(
         index: UInt64 = 0, time: UInt64, kind: Kind, message: String, remedy: String? = nil,
-        guest: UInt32? = nil, provider: String? = nil, zone: String? = nil, code: String? = nil
+        guest: VMID? = nil, provider: String? = nil, zone: String? = nil, code: String? = nil
     ) {
         self.index = index
         self.time = time
         self.kind = kind
         self.message = message
         self.remedy = remedy
-        self.guest = guest
+        self.guest = guest?.number
+        site = guest?.site.key
         self.provider = provider
         self.zone = zone
         self.code = code

@@ -1,9 +1,13 @@
+package import Inventory
+
 /// The answer of `GET /v1/guests/{vmid}`: all that is known of a guest.
-package struct GuestAnswer: Codable, Hashable, Sendable {
+package struct GuestAnswer: GuestReference, Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
     package let index: LogIndex
     /// The guest's ID in Proxmox.
     package let vmid: UInt32
+    /// The guest's site; missing while there is only one.
+    package let site: String?
     /// "qemu" for a VM, "lxc" for a container.
     package let type: String
     /// The host that the guest is on.
@@ -57,7 +61,7 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
     package let problem: ReportedProblem?
 
     package init(
-        index: UInt64, vmid: UInt32, type: String, node: String, status: String,
+        index: UInt64, vmid: VMID, type: String, node: String, status: String,
         name: String? = nil, hostName: String? = nil, isTemplate: Bool, isGone: Bool,
         pool: String? = nil,
         tags: [String] = [], virtualCPUs: Int, memoryBytes: UInt64, diskBytes: UInt64,
@@ -65,7 +69,8 @@ package struct GuestAnswer: Codable, Hashable, Sendable {
         duplicates: [TopologyAnswer.Duplicate]? = nil, problem: ReportedProblem? = nil
     ) {
         self.index = index
-        self.vmid = vmid
+        self.vmid = vmid.number
+        site = vmid.site.key
         self.type = type
         self.node = node
         self.status = status

@@ -1,3 +1,5 @@
+package import Inventory
+
 /// The answer of `GET /v1/guests`.
 package struct GuestListAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
@@ -13,9 +15,11 @@ package struct GuestListAnswer: Codable, Hashable, Sendable {
 
 extension GuestListAnswer {
     /// One guest in a list.
-    package struct GuestSummary: Codable, Hashable, Sendable {
+    package struct GuestSummary: GuestReference, Codable, Hashable, Sendable {
         /// The guest's ID in Proxmox.
         package let vmid: UInt32
+        /// The guest's site; missing while there is only one.
+        package let site: String?
         /// "qemu" for a VM, "lxc" for a container.
         package let type: String
         /// The host that the guest is on.
@@ -61,11 +65,12 @@ extension GuestListAnswer {
         package var addressTags: [String]?
 
         package init(
-            vmid: UInt32, type: String, node: String, status: String, name: String? = nil,
+            vmid: VMID, type: String, node: String, status: String, name: String? = nil,
             isGone: Bool, names: [String] = [], addresses: [String] = [], unpublished: Int,
             reason: String? = nil, code: String? = nil
         ) {
-            self.vmid = vmid
+            self.vmid = vmid.number
+            site = vmid.site.key
             self.type = type
             self.node = node
             self.status = status

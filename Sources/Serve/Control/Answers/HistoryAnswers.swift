@@ -1,3 +1,5 @@
+package import Inventory
+
 /// One change, with its author and reason: a line in the files of the history.
 package struct HistoryItem: Codable, Hashable, Sendable {
     /// What was changed.
@@ -53,6 +55,8 @@ package struct HistoryItem: Codable, Hashable, Sendable {
     package let address: String?
     /// The number of the guest that it concerns.
     package let guest: UInt32?
+    /// The guest's site; missing while there is only one.
+    package let site: String?
     /// For an edit of a guest, its name in Proxmox at that time; missing in items that were stored
     /// before 0.7.0.
     package var guestName: String?
@@ -63,7 +67,7 @@ package struct HistoryItem: Codable, Hashable, Sendable {
     package init(
         _ origin: Origin, _ values: HistoryValues, _ subject: String, from: [String] = [],
         to: [String] = [], zone: String? = nil, name: String? = nil, address: String? = nil,
-        guest: UInt32? = nil
+        guest: VMID? = nil
     ) {
         self.init(
             origin, values.topic.kind, subject, from: from, to: to, zone: zone, name: name,
@@ -76,7 +80,7 @@ package struct HistoryItem: Codable, Hashable, Sendable {
     /// An item without values, as earlier versions wrote it.
     package init(
         _ origin: Origin, _ kind: Kind, _ subject: String, from: [String] = [], to: [String] = [],
-        zone: String? = nil, name: String? = nil, address: String? = nil, guest: UInt32? = nil
+        zone: String? = nil, name: String? = nil, address: String? = nil, guest: VMID? = nil
     ) {
         index = origin.index
         time = origin.time
@@ -92,7 +96,8 @@ package struct HistoryItem: Codable, Hashable, Sendable {
         self.zone = zone
         self.name = name
         self.address = address
-        self.guest = guest
+        self.guest = guest?.number
+        site = guest?.site.key
     }
 
     /// Whether this item records the temporary claim with which `address add` finds a network's

@@ -36,6 +36,7 @@ package struct HistoryValues: Codable, Hashable, Sendable {
         case publishingResumed = "publishing_resumed"
         case unsignedZoneAllowed = "unsigned_zone_allowed"
         case founding
+        case site
         case level
         case restore
         case clock
@@ -123,7 +124,8 @@ extension HistoryValues.Topic {
         case .setting, .networkSetting, .waitingSetting, .updateKey, .updateKeySecret: .setting
         case .dnssecKey: .key
         case .publishing, .publishingResumed, .unsignedZoneAllowed: .publishing
-        case .founding, .level, .restore, .clock, .memberJoined, .memberReplaced, .memberRemoved,
+        case .founding, .site, .level, .restore, .clock, .memberJoined, .memberReplaced,
+            .memberRemoved,
             .replacementAllowed, .recovery, .muting, .resolver:
             .cluster
         }

@@ -1,3 +1,5 @@
+package import Inventory
+
 /// The answer of `GET /v1/hosts`.
 package struct HostListAnswer: Codable, Hashable, Sendable {
     /// A host of Proxmox, or another one that runs an agent.
@@ -34,7 +36,7 @@ package struct HostListAnswer: Codable, Hashable, Sendable {
 
 /// A guest with its primary address, and a name that no other guest has.
 package struct NamedGuest: Hashable, Sendable {
-    package let vmid: UInt32
+    package let vmid: VMID
     /// Its name in DNS, without the dot at the end; else that in Proxmox, or "guest_101".
     package let name: String
     package let address: String
@@ -44,7 +46,7 @@ package struct NamedGuest: Hashable, Sendable {
     package var tags: [String] = []
     package var pool: String?
 
-    package init(vmid: UInt32, name: String, address: String) {
+    package init(vmid: VMID, name: String, address: String) {
         self.vmid = vmid
         self.name = name
         self.address = address
@@ -73,25 +75,28 @@ package struct AnsibleInventory: Encodable, Sendable {
         let pipamType: String
         /// Its host.
         let pipamNode: String
+        /// Its site; missing while there is only one.
+        let pipamSite: String?
         /// Its state.
         let pipamStatus: String
     }
 
     private var groups: [String: Group] = ["all": Group(hosts: []), "_meta": Group(hostvars: [:])]
 
-    /// Groups the guests by tag, pool and state. Ansible evaluates texts of inventories as
+    /// Groups the guests by tag, pool, site and state. Ansible evaluates texts of inventories as
     /// templates, so only names, addresses and numbers are in it.
     package init(_ guests: [NamedGuest]) {
         for guest in guests {
+            let site = guest.vmid.site.key
+            let places = [guest.pool.map { "pool_\($0)" }, site.map { "site_\($0)" }]
             let names =
-                ["all", guest.status] + guest.tags.map { "tag_\($0)" }
-                + (guest.pool.map { ["pool_\($0)"] } ?? [])
+                ["all", guest.status] + guest.tags.map { "tag_\($0)" } + places.compactMap(\.self)
             for name in Set(names.map(Self.identifier)) {
                 groups[name, default: Group(hosts: [])].hosts?.append(guest.name)
             }
             groups["_meta"]?.hostvars?[guest.name] = Variables(
-                ansibleHost: guest.address, pipamVmid: guest.vmid, pipamType: guest.type,
-                pipamNode: guest.node, pipamStatus: guest.status)
+                ansibleHost: guest.address, pipamVmid: guest.vmid.number, pipamType: guest.type,
+                pipamNode: guest.node, pipamSite: site, pipamStatus: guest.status)
         }
     }
 
@@ -110,7 +115,8 @@ package struct AnsibleInventory: Encodable, Sendable {
 package struct PrometheusTarget: Codable, Hashable, Sendable {
     /// Its address with the port.
     package let targets: [String]
-    /// `instance` with its name, and `__meta_pipam_` name, vmid, type, node, pool and tags.
+    /// `instance` with its name, and `__meta_pipam_` name, vmid, type, node, pool and tags; with
+    /// several sites also site.
     package let labels: [String: String]
 
     /// Makes a guest's scrape target. The `instance` label has the guest's name, so that a new
@@ -119,11 +125,13 @@ package struct PrometheusTarget: Codable, Hashable, Sendable {
         targets = [
             guest.address.contains(":") ? "[\(guest.address)]:\(port)" : "\(guest.address):\(port)"
         ]
-        labels = [
+        var labels = [
             "instance": "\(guest.name):\(port)", "__meta_pipam_name": guest.name,
-            "__meta_pipam_vmid": "\(guest.vmid)", "__meta_pipam_type": guest.type,
+            "__meta_pipam_vmid": "\(guest.vmid.number)", "__meta_pipam_type": guest.type,
             "__meta_pipam_node": guest.node, "__meta_pipam_pool": guest.pool ?? "",
             "__meta_pipam_tags": ",\(guest.tags.joined(separator: ",")),",
         ]
+        labels["__meta_pipam_site"] = guest.vmid.site.key
+        self.labels = labels
     }
 }

@@ -39,6 +39,8 @@ package struct AddressHolder: Codable, Hashable, Sendable {
     package var provider: String?
     /// The guest's number.
     package var vmid: UInt32?
+    /// The guest's site; missing while there is only one.
+    package var site: String?
     /// The guest's state, "destroyed", or after a restore "not back yet".
     package var status: String?
     /// The guest's interface: "net0".

@@ -1,3 +1,5 @@
+package import Inventory
+
 /// The answer to a change of static records: what was changed, or would be.
 package struct RecordChangeAnswer: EditResponse, Codable, Hashable {
     /// The log index of the state that this answer describes.
@@ -23,6 +25,8 @@ package struct RecordChangeAnswer: EditResponse, Codable, Hashable {
     package var findings: [RecordRemark]
     /// The guests that lose names, or would lose them, sorted.
     package let guests: [UInt32]
+    /// The site of each of `guests`; missing while there is only one.
+    package let guestSites: [String]?
     /// Whether the zone itself is added or removed; missing if neither.
     package var zoneChange: ZoneChange?
     /// What changes along with the listed differences, such as an entry and its PTR record; missing
@@ -43,7 +47,7 @@ package struct RecordChangeAnswer: EditResponse, Codable, Hashable {
     package init(
         index: UInt64, zone: String, outcome: Outcome, version: UInt64 = 0, added: Int = 0,
         changed: Int = 0, removed: Int = 0, differences: [RecordDifference] = [],
-        findings: [RecordRemark] = [], guests: [UInt32] = []
+        findings: [RecordRemark] = [], guests: [VMID] = []
     ) {
         self.index = index
         self.zone = zone
@@ -54,7 +58,8 @@ package struct RecordChangeAnswer: EditResponse, Codable, Hashable {
         self.removed = removed
         self.differences = differences
         self.findings = findings
-        self.guests = guests
+        self.guests = guests.map(\.number)
+        guestSites = guests.contains { $0.site != .lone } ? guests.map(\.site.name) : nil
     }
 }
 

@@ -6,6 +6,8 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
     package struct Subject: Codable, Hashable, Sendable {
         /// The guest's number in Proxmox.
         package var guest: UInt32?
+        /// The guest's site; missing while there is only one.
+        package var site: String?
         /// A Proxmox host or a member of the cluster.
         package var host: String?
         /// A zone.

@@ -1,3 +1,5 @@
+package import Inventory
+
 /// The answer of `GET /v1/topology`: the hosts' bridges and uplinks, with the guests on them.
 package struct TopologyAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
@@ -92,9 +94,11 @@ extension TopologyAnswer {
 
     /// An interface of a guest, and what it is attached to.
     /// - Name: TopologyInterface
-    package struct Interface: Codable, Hashable, Sendable {
+    package struct Interface: GuestReference, Codable, Hashable, Sendable {
         /// The guest's number in Proxmox.
         package let vmid: UInt32
+        /// The guest's site; missing while there is only one.
+        package let site: String?
         /// The guest's name in Proxmox.
         package let name: String?
         /// "running", "stopped" and the like, as Proxmox reports it.
@@ -123,11 +127,12 @@ extension TopologyAnswer {
         package var lostReplies: String?
 
         package init(
-            vmid: UInt32, name: String? = nil, status: String, key: String, bridge: String? = nil,
+            vmid: VMID, name: String? = nil, status: String, key: String, bridge: String? = nil,
             vlan: Int? = nil, trunks: [String] = [], uplinks: [String] = [], path: [String] = [],
             addresses: [String] = [], drift: String? = nil
         ) {
-            self.vmid = vmid
+            self.vmid = vmid.number
+            site = vmid.site.key
             self.name = name
             self.status = status
             self.key = key
@@ -160,9 +165,11 @@ extension TopologyAnswer {
 
     /// A guest's interface that has the address.
     /// - Name: TopologyHolder
-    package struct Holder: Codable, Hashable, Sendable {
+    package struct Holder: GuestReference, Codable, Hashable, Sendable {
         /// The guest's number in Proxmox.
         package let vmid: UInt32
+        /// The guest's site; missing while there is only one.
+        package let site: String?
         /// The guest's name in Proxmox.
         package let name: String?
         /// The host that the guest is on.
@@ -173,9 +180,10 @@ extension TopologyAnswer {
         package let isRunning: Bool
 
         package init(
-            vmid: UInt32, name: String? = nil, node: String, interface: String, isRunning: Bool
+            vmid: VMID, name: String? = nil, node: String, interface: String, isRunning: Bool
         ) {
-            self.vmid = vmid
+            self.vmid = vmid.number
+            site = vmid.site.key
             self.name = name
             self.node = node
             self.interface = interface

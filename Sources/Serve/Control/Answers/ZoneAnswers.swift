@@ -1,3 +1,5 @@
+package import Inventory
+
 /// The answer of `GET /v1/zones`.
 package struct ZoneListAnswer: Codable, Hashable, Sendable {
     /// The log index of the state that this answer describes.
@@ -90,6 +92,8 @@ package struct RecordItem: Codable, Hashable, Sendable {
     package let data: String
     /// The number of the guest that the record belongs to; missing if it belongs to none.
     package let guest: UInt32?
+    /// The guest's site; missing while there is only one.
+    package let site: String?
     /// Where the record comes from.
     package let origin: Origin
     /// The operator's comment on a static record; missing if there is none.
@@ -114,7 +118,7 @@ package struct RecordItem: Codable, Hashable, Sendable {
     package let providers: [EntryState]
 
     package init(
-        zone: String, name: String, type: String, ttl: UInt32, data: String, guest: UInt32? = nil,
+        zone: String, name: String, type: String, ttl: UInt32, data: String, guest: VMID? = nil,
         origin: Origin? = nil, comment: String? = nil, version: UInt64? = nil,
         since: UInt64? = nil, requester: String? = nil, mac: String? = nil,
         providers: [EntryState] = []
@@ -124,7 +128,8 @@ package struct RecordItem: Codable, Hashable, Sendable {
         self.type = type
         self.ttl = ttl
         self.data = data
-        self.guest = guest
+        self.guest = guest?.number
+        site = guest?.site.key
         self.origin = origin ?? (guest == nil ? .zone : .guest)
         self.comment = comment
         self.version = version

@@ -1,13 +1,14 @@
-import Inventory
+package import Inventory
 
 extension ControlClient {
-    /// The number of a guest, given by its number, its name in Proxmox, a name in DNS, or an
-    /// address. Throws `notFound`, or `conflict` if several guests have the name or address.
-    package func guestNumber(_ text: String) async throws(ControlError) -> UInt32 {
-        if let number = UInt32(text) { return number }
+    /// The VMID of a guest, given by its VMID, its name in Proxmox, a name in DNS, or an address. A
+    /// bare number gets no site, so that the agent takes its own. Throws `notFound`, or `conflict`
+    /// if several guests have the name or address.
+    package func guestNumber(_ text: String) async throws(ControlError) -> VMID {
+        if let vmid = VMID(text) { return vmid }
         let found = try await guests(called: text.lowercased())
         // A destroyed guest gives way to its successor.
-        let numbers = (found.allSatisfy(\.isGone) ? found : found.filter { !$0.isGone }).map(\.vmid)
+        let numbers = (found.allSatisfy(\.isGone) ? found : found.filter { !$0.isGone }).map(\.id)
         guard let number = numbers.first else {
             throw .notFound(
                 "there is no guest \(text)",
@@ -16,7 +17,7 @@ extension ControlClient {
         guard numbers.count == 1 else {
             throw .conflict(
                 "several guests are named \(text): "
-                    + numbers.map(String.init).joined(separator: ", "),
+                    + numbers.map(\.description).joined(separator: ", "),
                 remedy: "give its VMID instead")
         }
         return number
@@ -35,9 +36,9 @@ extension ControlClient {
         if let address = IPAddress(name) {
             var query = GuestQuery()
             query.filter.network = "\(address)/\(address.bitWidth)"
-            let named = Set(guests.map(\.vmid))
+            let named = Set(guests.map(\.id))
             guests += try await answer(to: GuestAPI.list(query)).guests.filter {
-                !named.contains($0.vmid)
+                !named.contains($0.id)
             }
         }
         let published = name.hasSuffix(".") ? name : name + "."
@@ -51,7 +52,7 @@ extension ControlClient {
 
     /// Looks up a guest's VMID like `guestNumber(_:)`. For `nil`, picks the first guest with a
     /// published name, preferably a running one. Throws `notFound` if there is none.
-    package func publishedGuest(_ text: String?) async throws(ControlError) -> UInt32 {
+    package func publishedGuest(_ text: String?) async throws(ControlError) -> VMID {
         if let text { return try await guestNumber(text) }
         var first = GuestQuery()
         first.filter.state = .running
@@ -71,6 +72,6 @@ extension ControlClient {
                 "no guest has a published name",
                 remedy: "run pipamctl setup, or see pipamctl guest list")
         }
-        return guest.vmid
+        return guest.id
     }
 }

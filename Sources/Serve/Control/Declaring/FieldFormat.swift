@@ -1,3 +1,5 @@
+import Inventory
+
 /// The values that a field may have. Rules are data, which the server checks.
 package enum FieldRule: Hashable, Sendable {
     case flag
@@ -70,6 +72,7 @@ extension FieldFormat<String> {
     static let network = Self(.network)
     static let routingDomain = text(64)
     static let provider = text(64)
+    static let site = text(SiteID.nameLimitOctets)
     /// The name or id of a member.
     static let node = text(255)
 

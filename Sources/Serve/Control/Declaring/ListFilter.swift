@@ -1,5 +1,5 @@
 /// Selects guests, addresses or records; a missing field selects all. An address or a record has
-/// the host, tags, pool and state of its guest.
+/// the site, host, tags, pool and state of its guest.
 package struct ListFilter: Hashable, Sendable {
     /// The states of a guest, and those of an address.
     package enum State: String, Hashable, Sendable, CaseIterable {
@@ -11,7 +11,10 @@ package struct ListFilter: Hashable, Sendable {
         case conflict
     }
 
-    /// Only what belongs to this host of Proxmox, or to its guests.
+    /// Only what belongs to the hosts or guests of this site.
+    package var site: String?
+    /// Only what belongs to this host of Proxmox, or to its guests. Without a site, as in
+    /// "lab:pve", it means the hosts of that name at all sites.
     package var host: String?
     /// Only what has an address in this network.
     package var network: String?
@@ -42,6 +45,7 @@ package protocol FilteredQuery: Hashable, Sendable {
 extension FilteredQuery {
     static var filterFields: [Field<Self>] {
         [
+            Field("site", \.filter.site, .site),
             Field("host", \.filter.host, .text(ListFilter.maximumOctets)),
             Field("network", \.filter.network, .network),
             Field("vlan", \.filter.vlan, .number(1...4_094)),

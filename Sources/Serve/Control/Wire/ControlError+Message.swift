@@ -16,6 +16,8 @@ private struct ErrorMessage: Encodable {
     let holder: String?
     /// With the reason "in_use", the guest's number.
     let vmid: UInt32?
+    /// With `vmid`, the guest's site; missing while there is only one.
+    let site: String?
     /// With the reason "in_use", the guest's name in Proxmox.
     let guestName: String?
     /// With `vmid`, what a claim of the address would have given that guest.
@@ -85,6 +87,7 @@ extension ControlError {
         var message = ErrorMessage(
             code: code, error: problem, remedy: remedy, oldest: oldest,
             reason: conflict?.reason, holder: conflict?.holder, vmid: conflict?.vmid,
+            site: conflict?.site,
             guestName: conflict?.guestName, guestSettings: conflict?.guestSettings)
         if case .illegalName(_, _, let given, let proposal) = self {
             message.givenName = given

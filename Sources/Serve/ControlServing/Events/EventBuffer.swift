@@ -1,4 +1,5 @@
 package import Control
+import Inventory
 import Synchronization
 
 /// A bounded buffer of recent events, which clients read by index. It keeps no queue per reader, so
@@ -125,7 +126,7 @@ extension Event {
     fileprivate init(_ draft: Event, index: UInt64) {
         self.init(
             index: index, time: draft.time, kind: draft.kind, message: draft.message.shortened,
-            remedy: draft.remedy?.shortened, guest: draft.guest,
+            remedy: draft.remedy?.shortened, guest: draft.guest.map { VMID($0, key: draft.site) },
             provider: draft.provider?.shortened, zone: draft.zone?.shortened, code: draft.code)
     }
 

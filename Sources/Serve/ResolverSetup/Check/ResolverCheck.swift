@@ -39,8 +39,8 @@ package struct ResolverCheck: Sendable {
         let wanted = WantedRecord.records(of: guest, in: forwarding.zones)
         guard !wanted.isEmpty else {
             throw .notFound(
-                "guest \(guest.vmid) has no published name",
-                remedy: "pipamctl guest show \(guest.vmid) says why")
+                "guest \(guest.id) has no published name",
+                remedy: "pipamctl guest show \(guest.id) says why")
         }
         async let agentSteps = askAgents(for: wanted)
         let known = await resolvers.concurrentMap { ($0, await ResolverProgram.ask($0)) }
@@ -49,7 +49,7 @@ package struct ResolverCheck: Sendable {
         let asked = wanted.flatMap { record in known.map { (record, $0, $1) } }
         let found = await asked.concurrentMap { await steps(for: $0, at: $1, $2, router: router) }
         return await ResolverCheckAnswer(
-            guest: guest.name ?? "\(guest.vmid)", steps: agentSteps + found.joined(),
+            guest: guest.name ?? "\(guest.id)", steps: agentSteps + found.joined(),
             zones: Array(zones.joined()))
     }
 

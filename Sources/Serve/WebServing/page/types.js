@@ -5,11 +5,11 @@
  *   guest?: GuestNetworkSettings, namesake?: Namesake}} AddressAnswer
  * @typedef {{address: string, subnet: string, routing_domain: string, key: string, state: string,
  *   fence: number, granted_at: number, expires_at?: number, follows_guest?: boolean, user?: string,
- *   is_id?: boolean, name?: string, vmid?: number}} AddressClaim
+ *   is_id?: boolean, name?: string, vmid?: number, site?: string}} AddressClaim
  * @typedef {{kind: string, name: string, evidence: string, since?: number, last_seen?: number,
- *   key?: string, last_written?: number, provider?: string, vmid?: number, status?: string,
- *   interface?: string, mac?: string, vendor?: string, reported_name?: string, dns_name?: string,
- *   note?: string, link?: string, aliases?: string[], fingerprint?: number,
+ *   key?: string, last_written?: number, provider?: string, vmid?: number, site?: string,
+ *   status?: string, interface?: string, mac?: string, vendor?: string, reported_name?: string,
+ *   dns_name?: string, note?: string, link?: string, aliases?: string[], fingerprint?: number,
  *   fence?: number}} AddressHolder
  * @typedef {{index: number, time: number, claims: AddressClaim[],
  *   addresses?: AddressRow[]}} AddressListAnswer
@@ -51,15 +51,15 @@
  * @typedef {{provider: string, state: string, reason?: string}} EntryState
  * @typedef {{name: string, type: string, data: string[], is_provisioned: boolean, key?: string,
  *   covered_by?: string, last_written?: number, version?: number, comment?: string}} FoundRecord
- * @typedef {{index: number, vmid: number, type: string, node: string, status: string,
- *   name?: string, host_name?: string, is_template: boolean, is_gone: boolean,
+ * @typedef {{index: number, vmid: number, site?: string, type: string, node: string,
+ *   status: string, name?: string, host_name?: string, is_template: boolean, is_gone: boolean,
  *   overrides?: GuestOverrides, note?: string, link?: string, ceded_name?: CededName,
  *   address_tags?: AddressTagsAnswer, other_problems?: ReportedProblem[], fingerprint?: number,
  *   is_hidden?: boolean, pool?: string, tags: string[], virtual_cpus: number, memory_bytes: number,
  *   disk_bytes: number, interfaces: GuestInterface[], names: GuestItem[], addresses: GuestItem[],
  *   duplicates?: TopologyDuplicate[], problem?: ReportedProblem}} GuestAnswer
  * @typedef {{running: number, named: number, left_out: number, domain?: string}} GuestCount
- * @typedef {{index: number, vmid: number, is_hidden: boolean, names: string[],
+ * @typedef {{index: number, vmid: number, site?: string, is_hidden: boolean, names: string[],
  *   edit?: EditReport}} GuestHideAnswer
  * @typedef {{key: string, name?: string, mac?: string, bridge?: string, vlan?: number,
  *   routing_domain: string, path?: string[], uplinks?: string[], trunks?: string[], drift?: string,
@@ -73,8 +73,8 @@
  *   warning?: string, cuts_off_host?: boolean}} GuestNetworkSettings
  * @typedef {{name?: string, aliases: string[], addresses: string[], link?: string}} GuestOverrides
  * @typedef {{name: string, type: string, ttl: number, data: string}} GuestRecord
- * @typedef {{vmid: number, type: string, node: string, status: string, name?: string,
- *   is_gone: boolean, is_missing?: boolean, names: string[], addresses: string[],
+ * @typedef {{vmid: number, site?: string, type: string, node: string, status: string,
+ *   name?: string, is_gone: boolean, is_missing?: boolean, names: string[], addresses: string[],
  *   unpublished: number, reason?: string, code?: string, tags: string[], pool?: string,
  *   link?: string, macs: string[], aliases?: string[], unpublished_addresses: string[],
  *   vlans: number[], is_hidden?: boolean, ceded_name?: CededName,
@@ -93,8 +93,8 @@
  * @typedef {{after: number, until: number, time: number}} HistoryGap
  * @typedef {{index: number, time: number, host: string, user?: string, login?: string,
  *   cause: string, comment?: string, kind: string, subject: string, from: string[], to: string[],
- *   zone?: string, name?: string, address?: string, guest?: number, guest_name?: string,
- *   values?: HistoryValues}} HistoryItem
+ *   zone?: string, name?: string, address?: string, guest?: number, site?: string,
+ *   guest_name?: string, values?: HistoryValues}} HistoryItem
  * @typedef {{name?: string, host?: string, holder?: string, mac?: string, reverse_name?: string,
  *   link?: string, note?: string, aliases?: string[], addresses?: string[]}} HistoryState
  * @typedef {{topic: string, key?: string, part?: string, before?: HistoryState,
@@ -106,7 +106,7 @@
  * @typedef {{place: string, columns: ImportedColumn[]}} ImportedTable
  * @typedef {{hosts?: string[], hostvars?: Record<string,InventoryVariables>}} InventoryGroup
  * @typedef {{ansible_host: string, pipam_vmid: number, pipam_type: string, pipam_node: string,
- *   pipam_status: string}} InventoryVariables
+ *   pipam_site?: string, pipam_status: string}} InventoryVariables
  * @typedef {{type: string, data: string, is_first: boolean}} KeepingRecord
  * @typedef {{first_index: number, last_index: number, size_octets: number}} LogSize
  * @typedef {{code: string, title: string, subjects: string[]}} MutedCode
@@ -141,8 +141,8 @@
  * @typedef {{index: number, problems: ReportedProblem[], mutes: MutedCode[]}} ProblemListAnswer
  * @typedef {{steps: ProblemSentence[], action?: ProblemAction}} ProblemRemedy
  * @typedef {{parts: SentencePart[]}} ProblemSentence
- * @typedef {{guest?: number, host?: string, zone?: string, provider?: string, secondary?: string,
- *   file?: string}} ProblemSubject
+ * @typedef {{guest?: number, site?: string, host?: string, zone?: string, provider?: string,
+ *   secondary?: string, file?: string}} ProblemSubject
  * @typedef {{targets: string[], labels: Record<string,string>}} PrometheusTarget
  * @typedef {{name: string, server: string, state: string, owed_entries: number, conflicts: number,
  *   last_success_at?: number, next_attempt_at?: number, problem?: string, remedy?: string,
@@ -158,13 +158,14 @@
  * @typedef {{index: number, recipes: ResolverRecipe[]}} RecipeListAnswer
  * @typedef {{index: number, zone: string, outcome: string, version: number, added: number,
  *   changed: number, removed: number, differences: RecordDifference[], findings: RecordRemark[],
- *   guests: number[], zone_change?: string, consequences?: EditChange[], can_undo?: boolean,
- *   tables?: ImportedTable[], key?: string, edit?: EditReport}} RecordChangeAnswer
+ *   guests: number[], guest_sites?: string[], zone_change?: string, consequences?: EditChange[],
+ *   can_undo?: boolean, tables?: ImportedTable[], key?: string,
+ *   edit?: EditReport}} RecordChangeAnswer
  * @typedef {{name: string, type: string, ttl?: number, from: string[],
  *   to: string[]}} RecordDifference
  * @typedef {{zone: string, name: string, type: string, ttl: number, data: string, guest?: number,
- *   origin: string, comment?: string, version?: number, since?: number, requester?: string,
- *   mac?: string, key?: string, covered_by?: string, last_written?: number,
+ *   site?: string, origin: string, comment?: string, version?: number, since?: number,
+ *   requester?: string, mac?: string, key?: string, covered_by?: string, last_written?: number,
  *   providers: EntryState[]}} RecordItem
  * @typedef {{index: number, records: RecordItem[]}} RecordListAnswer
  * @typedef {{severity: string, line?: number, message: string}} RecordRemark
@@ -195,13 +196,14 @@
  * @typedef {{address: string, is_in_use_twice: boolean,
  *   holders: TopologyHolder[]}} TopologyDuplicate
  * @typedef {{bridge?: string, vlan?: number, count: number, has_uplink?: boolean}} TopologyGroup
- * @typedef {{vmid: number, name?: string, node: string, interface: string,
+ * @typedef {{vmid: number, site?: string, name?: string, node: string, interface: string,
  *   is_running: boolean}} TopologyHolder
  * @typedef {{name: string, is_reported: boolean, has_pending_changes: boolean,
  *   links: TopologyLink[], interfaces: TopologyInterface[], groups?: TopologyGroup[]}} TopologyHost
- * @typedef {{vmid: number, name?: string, status: string, key: string, bridge?: string,
- *   vlan?: number, trunks: string[], uplinks: string[], path: string[], addresses: string[],
- *   drift?: string, has_uplink?: boolean, lost_replies?: string}} TopologyInterface
+ * @typedef {{vmid: number, site?: string, name?: string, status: string, key: string,
+ *   bridge?: string, vlan?: number, trunks: string[], uplinks: string[], path: string[],
+ *   addresses: string[], drift?: string, has_uplink?: boolean,
+ *   lost_replies?: string}} TopologyInterface
  * @typedef {{name: string, type: string, number?: number, master?: string,
  *   below?: string}} TopologyLink
  * @typedef {{index?: number, time: number, user: string, request: string}} UndoneChange

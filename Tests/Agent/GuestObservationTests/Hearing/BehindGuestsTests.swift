@@ -151,7 +151,7 @@ import Testing
         var request = ClaimRequest(
             pool: try pool, key: .token("second"), strategy: .exactly(try ip("10.0.0.10")),
             followsGuest: true)
-        request.guest = ClaimedGuest(name: name)
+        request.guest = ClaimedGuest(name: name, at: .lone)
         try hosts.apply(.claim(request))
         for _ in 0..<3 {
             try announce(10...10)

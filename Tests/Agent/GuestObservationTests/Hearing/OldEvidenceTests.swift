@@ -48,7 +48,7 @@ import Testing
         var request = ClaimRequest(
             pool: try pool, key: .token(key),
             strategy: .exactly(try ip("10.0.0.10")), followsGuest: name != nil)
-        request.guest = name.map { ClaimedGuest(name: $0) }
+        request.guest = name.map { ClaimedGuest(name: $0, at: .lone) }
         try hosts.apply(.claim(request))
         guard confirms else { return }
         try hosts.apply(

@@ -265,7 +265,7 @@ extension Home {
             try await edit(
                 "guest hide \(vmid)", Intention(makes: [.init("guest \(vmid)", "hidden")])
             ) {
-                try await $0.guestEdits.hide(.init(vmid: vmid))
+                try await $0.guestEdits.hide(.init(vmid: VMID(vmid, at: .lone)))
             }
         default:
             var request = GuestUnsetRequest()
@@ -276,7 +276,7 @@ extension Home {
                 Intention(removes: { $0.subject == subject && $0.value != "hidden" })
             ) { try await $0.guestEdits.unset(request) }
             try await edit("guest unhide \(vmid)", Intention(removes: { $0.subject == subject })) {
-                try await $0.guestEdits.unhide(.init(vmid: vmid))
+                try await $0.guestEdits.unhide(.init(vmid: VMID(vmid, at: .lone)))
             }
         }
     }

@@ -125,7 +125,7 @@ extension Installation {
 
     /// A running VM that no host watches.
     func stranger(_ vmid: UInt32) throws -> Guest {
-        let id = GuestID(cluster: try #require(state.cluster), vmid: vmid, incarnation: "")
+        let id = GuestID(vmid: VMID(vmid, at: .lone), incarnation: "")
         var guest = Guest(id: id, kind: .qemu, node: "pve1")
         var nic = GuestInterface(key: "net0")
         nic.mac = MACAddress(bits: UInt64(vmid) << 8)
@@ -154,7 +154,7 @@ extension Installation {
             let vnet = SDNLayout.VNet(zone: "lab", vlan: nil, lacksDHCP: false)
             let report = SDNReport(
                 layout: SDNLayout(vnets: ["vnet1": vnet], subnets: [subnet]), entries: entries)
-            for change in state.sdn.changes(by: report, routingDomains: [:]) {
+            for change in state.sdn.changes(by: report, at: .lone, routingDomains: [:]) {
                 try hosts.apply(.changeSDN(change))
             }
         case .lease: _ = update("lease.\(Rack.domain)", .a, to: address.octets, key: "rack")

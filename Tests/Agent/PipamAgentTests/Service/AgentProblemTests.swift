@@ -2,6 +2,7 @@ import AgentStatus
 import ClusterMembership
 import ConfigurationFiles
 import Foundation
+import Inventory
 import JSON
 import Logging
 import NodeEnrolment
@@ -154,9 +155,9 @@ import Testing
         requests: CollectionRequests = CollectionRequests(),
         assignment: @escaping @Sendable () async -> WatchAssignment = { .everything }
     ) throws -> ClusterWatch {
-        let merge = GuestMerge(loaded.configuration, cluster: cluster.id)
+        let merge = GuestMerge(loaded.configuration, site: .lone)
         return ClusterWatch(
-            source: try loaded.makeSource(cluster: cluster.id), stateStore: stateStore,
+            source: try loaded.makeSource(site: .lone), stateStore: stateStore,
             proposer: GuestProposer(merge, stateStore: stateStore),
             configuration: loaded.configuration, fallbackHosts: [], requests: requests,
             host: HostView(), assignment: assignment, notifier: ListNotifier { _, _ in },

@@ -20,7 +20,7 @@ enum EntryKind: Hashable {
 
     enum Members: CaseIterable {
         case found, report, requestJoin, allowReplacement, raiseLevel, keepSecret, shareSecret
-        case advance, turnClockBack
+        case advance, turnClockBack, addSite
     }
 
     enum Settings: CaseIterable {
@@ -72,6 +72,7 @@ extension Command.Body {
         case .shareSecret: .members(.shareSecret)
         case .advance: .members(.advance)
         case .turnClockBack: .members(.turnClockBack)
+        case .addSite: .members(.addSite)
         case .configure: .settings(.configure)
         case .settleSettings: .settings(.settle)
         case .changeNetwork: .settings(.changeNetwork)

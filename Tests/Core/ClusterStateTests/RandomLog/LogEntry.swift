@@ -38,7 +38,7 @@ enum LogEntry {
         let index = state.index + 1
         switch self {
         case .proposal(let bytes):
-            let proposal = try Proposal(decoding: bytes, cluster: state.cluster)
+            let proposal = try Proposal(decoding: bytes)
             let applied = try Migration.apply(proposal, at: index, to: &state)
             return Self.effect(of: applied, on: state)
         case .membership(let change):

@@ -38,7 +38,11 @@ extension RandomLog {
             pool: try pool(), key: try claimKey(),
             strategy: any(.sequential, .sequential, .exactly(address())),
             lifeSeconds: any(100, 1_800), isOffer: oneIn(6), followsGuest: oneIn(2))
-        if oneIn(3) { request.guest = ClaimedGuest(vmid: guest()?.guest.id.vmid, name: label()) }
+        if oneIn(3) {
+            let id = guest()?.guest.id
+            request.site = id?.site ?? .lone
+            request.guest = ClaimedGuest(number: id?.vmid.number, name: label(), at: request.site)
+        }
         return request
     }
 

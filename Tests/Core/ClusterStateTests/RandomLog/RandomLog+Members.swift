@@ -16,7 +16,7 @@ extension RandomLog {
             let former = kind == .replace ? pick(members) : nil
             let number = newNumber()
             let new = ClusterUnderTest.member(
-                number, former?.name ?? "pve\(number)", level: state.level)
+                number, former?.host.name ?? "pve\(number)", level: state.level)
             context.member = new
             context.replaced = former?.node
             learners.append(new.replica)
@@ -59,7 +59,7 @@ extension RandomLog {
             try submit(.reportMember(report), by: member)
             return nil
         case .requestJoin:
-            try submit(.requestJoin(joinRequest(as: member.name)))
+            try submit(.requestJoin(joinRequest(as: member.host.name)))
             return .requestJoin(joinRequest(as: "new"))
         case .allowReplacement: return .allowReplacement(name: member.name)
         case .raiseLevel:
@@ -76,6 +76,9 @@ extension RandomLog {
             try hearAll()
             return .advance
         case .turnClockBack: return try turnClockBack()
+        case .addSite:
+            try addSite()
+            return nil
         }
     }
 

@@ -68,7 +68,7 @@ extension RandomLog {
     private func oddReport() -> GuestReport {
         var report = random.report()
         report.guest.id = GuestID(
-            cluster: StateUnderTest.cluster, vmid: vmid(), incarnation: report.guest.id.incarnation)
+            vmid: VMID(vmid(), at: .lone), incarnation: report.guest.id.incarnation)
         return report
     }
 
@@ -111,7 +111,7 @@ extension RandomLog {
         }
         return SDNChange(
             layout: layout, entries: entries,
-            removed: half(of: state.sdn.asFullChange?.entries ?? []))
+            removed: half(of: state.sdn.fullChange(at: state.sites.home)?.entries ?? []))
     }
 
     private func links() throws -> HostLinks {
@@ -144,7 +144,8 @@ extension RandomLog {
             var device = Device(address(), mac: try mac(), isReply: oneIn(3))
             if oneIn(4) { device.conflict = .init(holderMAC: try mac(), seconds: cluster.time) }
             if oneIn(3) {
-                device.port = Device.Port(vmid: vmid(), interface: "net0", vlan: VLANID(20))
+                device.port = Device.Port(
+                    vmid: VMID(vmid(), at: state.sites.home), interface: "net0", vlan: VLANID(20))
             }
             return device
         }

@@ -93,8 +93,8 @@ final class RandomLog {
         let next = cluster.propose([], by: Int(member.node.low))
         let user = CommandAuthor.User(number: 0, name: oneIn(4) ? "anna" : "root")
         let command = Command(
-            body, atSeconds: cluster.time,
-            term: state.leaderTerm + (oneIn(20) ? 1 : 0), covering: members.map(\.name),
+            body.placingGuests(at: member.host.site), atSeconds: cluster.time,
+            term: state.leaderTerm + (oneIn(20) ? 1 : 0), covering: members.map(\.host.name),
             author: CommandAuthor(user: user, request: "request"))
         // The proposer still waits for the one before, so the state keeps its outcome.
         let proposal = Proposal(

@@ -38,7 +38,7 @@ struct GuestWorld {
     func report(host: Int, name hostName: String, _ random: inout SeededRandom) -> GuestReport {
         let vmid = UInt32(100 * (host + 1) + random.number(0...4))
         var guest = Guest(
-            id: GuestID(cluster: Self.cluster, vmid: vmid, incarnation: ""), kind: .qemu,
+            id: GuestID(vmid: VMID(vmid, at: .lone), incarnation: ""), kind: .qemu,
             node: hostName)
         guest.name = random.pick(Self.names) + (random.oneIn(3) ? "" : "\(vmid)")
         guest.runState = random.oneIn(6) ? .stopped : .running

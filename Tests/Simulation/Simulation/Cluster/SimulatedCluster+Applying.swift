@@ -40,7 +40,7 @@ extension SimulatedCluster {
             try apply(now, context, at: entry.index, on: node, life)
         case .command(let octets):
             let before = isFirst ? clients.pools(of: life.state) : []
-            let proposal = try Proposal(decoding: octets, cluster: life.state.cluster)
+            let proposal = try Proposal(decoding: octets)
             let applied = try Migration.apply(proposal, at: entry.index, to: &life.state)
             watch.applied(applied, slot: node.slot)
             if isFirst {

@@ -97,7 +97,7 @@ extension Problem {
 
     /// Another guest, the heir, has the name that a guest's aliases led to.
     static func aliasesLost(
-        _ aliases: [String], of owner: String, to heir: (vmid: UInt32, label: String),
+        _ aliases: [String], of owner: String, to heir: (vmid: VMID, label: String),
         name: DomainName, in zone: DomainName
     ) -> Problem {
         let options = aliases.flatMap { ["--alias", $0] }

@@ -169,7 +169,7 @@ extension Problem {
     /// The notice that a guest has taken a name that another pipam wrote for one of its guests.
     static func updateCovered(
         _ key: RecordSetKey, in zone: DomainName, updateKey: String, written: String,
-        by vmid: UInt32
+        by vmid: VMID
     ) -> Problem {
         Problem(
             .updateCovered, .zone("\(zone)"),

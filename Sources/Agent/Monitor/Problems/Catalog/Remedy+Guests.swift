@@ -3,11 +3,11 @@ import Problems
 
 /// The remedies that several problems of guests share.
 extension Remedy {
-    static func hide(_ vmid: UInt32) -> Remedy {
+    static func hide(_ vmid: VMID) -> Remedy {
         Remedy("if it needs no name, run `pipamctl guest hide \(vmid)`", action: .hide)
     }
 
-    static func setAddress(of vmid: UInt32) -> Remedy {
+    static func setAddress(of vmid: VMID) -> Remedy {
         Remedy(
             "if its address is not from DHCP, run `pipamctl guest set \(vmid) --address ADDRESS`",
             action: .setAddress)

@@ -153,7 +153,7 @@ extension AddressTable {
     /// names it, or the key's ended claim on the address was for it.
     func isForGuest(at address: ScopedAddress, _ request: ClaimRequest) -> Bool {
         let ended = state.claimStore.ended.claim(on: address).flatMap { claim in
-            claim.key == request.key ? claim.guest ?? ClaimedGuest(name: claim.key.text) : nil
+            claim.key == request.key ? claim.likelyGuest : nil
         }
         let guestIDs = state.guests(using: address) + state.guestAddresses.missing[address]
         return guestIDs.compactMap { state.guests[$0]?.guest }.contains { guest in

@@ -77,7 +77,7 @@ extension AddressTable {
         let other = uses.first { use in
             switch use.usedBy {
             // A node of the cluster may itself be a VM in it.
-            case .host(let name): competitors.contains { !$0.entry.guest.isNamed(name) }
+            case .host(let host): competitors.contains { !$0.entry.guest.isNamed(host.name) }
             case .sdnEntry(let entry):
                 !competitors.contains { entry.fits($0.entry.guest.id, mac: $0.interface.mac) }
             case .reservation:
@@ -115,7 +115,7 @@ extension AddressTable {
 
     /// An isolated layer 2 segment on one host: a bridge or VLAN without an uplink.
     private struct IsolatedSegment: Hashable {
-        let node: String
+        let host: HostID
         /// `nil` for bridges with other links, which may join them to each other.
         let bridge: String?
         let vlan: VLANID?
@@ -125,9 +125,9 @@ extension AddressTable {
     /// the host routes the address there.
     private func isolatedSegment(of user: GuestUse, at address: ScopedAddress) -> IsolatedSegment? {
         let nic = user.interface
-        let node = user.entry.guest.node
+        let host = user.entry.guest.host
         guard nic.hasUplink == false, let bridge = nic.attachment?.bridge else { return nil }
-        let relatedLinks = (state.links[node]?.links ?? []).filter {
+        let relatedLinks = (state.links[host]?.links ?? []).filter {
             $0.name == bridge || $0.master == bridge || $0.below == bridge
         }
         // On a VLAN-aware bridge, the host's own address is not in the guest's VLAN.
@@ -138,7 +138,7 @@ extension AddressTable {
         return isRouted
             ? nil
             : IsolatedSegment(
-                node: node, bridge: relatedLinks.count > 1 ? nil : bridge, vlan: nic.vlan)
+                host: host, bridge: relatedLinks.count > 1 ? nil : bridge, vlan: nic.vlan)
     }
 
     /// The guests that compete for an address. If one has it by DHCP lease or from the operator,

@@ -17,7 +17,7 @@ extension AddressTable {
         else { return nil }
         if let address = request.explicitAddress {
             guard state.claim(on: address) == nil else { return nil }
-            let named = request.guest ?? ClaimedGuest(name: request.guestName)
+            let named = request.guest ?? ClaimedGuest(name: request.guestName, at: request.site)
             return guests(at: address).first {
                 named.matches($0) && competingUse(of: $0, address) == nil
             }
@@ -48,7 +48,7 @@ extension AddressTable {
             return nil
         }
         let own = guests(at: claim.scopedAddress).filter {
-            claim.guest?.matches($0) ?? (held != nil || $0.isNamed(claim.key.text))
+            claim.guest == nil && held != nil || claim.likelyGuest.matches($0)
         }
         return (own.first { competingUse(of: $0, claim.scopedAddress) == nil } ?? own.first)
             .map { AddressedGuest(guest: $0, address: claim.address) }
@@ -71,10 +71,13 @@ extension AddressTable {
         uses(of: address).first { if case .range(_, .dhcp) = $0.usedBy { true } else { false } }
     }
 
-    /// The guests of this name in a network, sorted by VMID.
-    package func existingGuests(named name: String, in pool: ClaimPool) -> [AddressedGuest] {
+    /// A site's guests of this name in a network, sorted by VMID.
+    package func existingGuests(named name: String, in pool: ClaimPool, at site: SiteID)
+        -> [AddressedGuest]
+    {
         (state.guestIndex.byLabel[Guest.label(of: name)] ?? []).sorted().compactMap { id in
-            guard let entry = state.guests[id], entry.guest.isNamed(name), !entry.guest.isTemplate
+            guard id.site == site, let entry = state.guests[id], entry.guest.isNamed(name),
+                !entry.guest.isTemplate
             else { return nil }
             let isInNetwork = entry.usedAddresses.contains { address in
                 address.routingDomain == pool.routingDomain && pool.subnet.contains(address.address)

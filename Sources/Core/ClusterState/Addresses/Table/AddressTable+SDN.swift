@@ -7,7 +7,9 @@ extension AddressTable {
     func sdnEntries(of address: ScopedAddress) -> [SDNEntry] {
         let unmanaged =
             state.rules.replay.ignoresOrphanedSDNEntries ? state.sdn.unmanaged[address] : []
-        return state.sdn.entries(of: address).filter { !unmanaged.contains($0.key) || hasGuest($0) }
+        return state.sdn.entries(of: address).filter {
+            !unmanaged.contains(.init(site: $0.site, key: $0.key)) || hasGuest($0)
+        }
     }
 
     func hasSDNEntry(at address: ScopedAddress) -> Bool { !sdnEntries(of: address).isEmpty }

@@ -123,7 +123,7 @@ extension AddressTable {
         }
         if let count = state.guestAddresses.gatewayCounts[address] { return .guests(count) }
         guard address.routingDomain == .global else { return nil }
-        return state.links.values.filter { $0.routers.contains(address.address) }.map(\.node).min()
+        return state.links.filter { $1.routers.contains(address.address) }.keys.min()
             .map(AddressUse.GatewayEvidence.host)
     }
 

@@ -5,9 +5,9 @@ package import Records
 package struct AddressUse: Hashable, Sendable {
     /// Who or what uses an address.
     package enum User: Hashable, Sendable {
-        case host(String)
+        case host(HostID)
         /// The host of this name, on a link that guests' frames do not pass.
-        case otherHostLink(String)
+        case otherHostLink(HostID)
         /// A guest's interface, and how the address was found there.
         case guest(GuestID, interface: String, mac: MACAddress?, origin: GuestAddress.Origin)
         case reservation(Reservation)
@@ -37,7 +37,7 @@ package struct AddressUse: Hashable, Sendable {
         /// This many interfaces of guests are configured with it.
         case guests(Int)
         /// This host routes through it.
-        case host(String)
+        case host(HostID)
     }
 
     /// Why claims keep away from a range.

@@ -127,6 +127,7 @@ const CLAUSES = {
   publishing_resumed: ({ subject }) => `${subject} was resumed`,
   unsigned_zone_allowed: ({ subject }) => `${subjectText(subject)} may be unsigned`,
   founding: () => 'the cluster was founded',
+  site: ({ subject }) => `the ${subject} was added`,
   level: ({ values }) => `the cluster reached level ${values.key}`,
   restore: () => 'a backup was restored',
   clock: () => 'the time was set back',

@@ -64,7 +64,7 @@ struct AskingHosts {
         while !inquiry.isFinished {
             let answers = inquiry.nextTargets.filter {
                 $0.mac == (macvlans[$0.address] ?? inquiry.interface.mac)
-                    && respond(inquiry.guest.id.vmid, $0.address)
+                    && respond(inquiry.guest.id.vmid.number, $0.address)
             }
             inquiry.record(Set(answers))
         }

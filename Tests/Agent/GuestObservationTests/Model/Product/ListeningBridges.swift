@@ -26,7 +26,8 @@ struct ListeningBridges {
         uses.record(BridgeSighting(address, mac: mac, isReply: false), in: pool, atSeconds: now)
         for node in ListeningHosts.nodes {
             schedules[node]?.resetBackoff(mac, lastMessageAt: ScopedAddress(address))
-            for found in uses.findings(on: node, everywhere: false, in: hosts.state, atSeconds: now)
+            for found in uses.findings(
+                on: HostID(node, at: .lone), everywhere: false, in: hosts.state, atSeconds: now)
                 + uses.guestMACFindings(in: hosts.state, atSeconds: now)
             {
                 try hosts.report(DeviceReport([found.device], in: found.pool))
@@ -43,7 +44,7 @@ struct ListeningBridges {
         for node in ListeningHosts.nodes {
             if hasChanged {
                 schedules[node, default: .init()].update(
-                    hosts.state.possibleDuplicateIPs(for: node))
+                    hosts.state.possibleDuplicateIPs(for: HostID(node, at: .lone)))
             }
             for suspect in schedules[node]?.due(atSeconds: now) ?? [] {
                 let users = world.users.mapValues { $0.map { MACAddress($0) } }

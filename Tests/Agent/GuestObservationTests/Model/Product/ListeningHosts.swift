@@ -65,8 +65,9 @@ struct ListeningHosts {
     /// Starts agents and observers, which know nothing but the state.
     mutating func start() throws {
         for node in Self.nodes {
-            merges[node] = GuestMerge(configuration, cluster: try #require(state.cluster))
-            prefixes[node] = HostPrefixes(state.links[node]?.prefixes ?? [:], at: now.instant)
+            merges[node] = GuestMerge(configuration, site: .lone)
+            prefixes[node] = HostPrefixes(
+                state.links[HostID(node, at: .lone)]?.prefixes ?? [:], at: now.instant)
         }
         sightings.start(asks: configuration.asksGuests == true)
         for vmid in guests.keys.sorted() { try plug(vmid) }
@@ -76,7 +77,7 @@ struct ListeningHosts {
     /// Gives the agents their configuration again.
     mutating func reload() throws {
         for (node, former) in merges {
-            merges[node] = GuestMerge(configuration, cluster: try #require(state.cluster))
+            merges[node] = GuestMerge(configuration, site: .lone)
             merges[node]?.resume(from: former, at: now.instant)
         }
         try reportAll()
@@ -133,7 +134,7 @@ struct ListeningHosts {
 
     /// Proxmox's list of guests lacks these.
     mutating func reportGone(_ vmids: [UInt32]) throws {
-        let ids = vmids.compactMap { state.guest(numbered: $0)?.guest.id }
+        let ids = vmids.compactMap { state.guest(numbered: VMID($0, at: .lone))?.guest.id }
         for node in merges.keys {
             _ = merges[node]?.add(Observations(time: now.instant, gone: ids))
         }
@@ -190,7 +191,7 @@ struct ListeningHosts {
             if inside != host.containerInterfaces { try sendReport(vmid) }
             return
         }
-        guard var guest = state.guest(numbered: vmid)?.reported else { return }
+        guard var guest = state.guest(numbered: VMID(vmid, at: .lone))?.reported else { return }
         let loopback = ObservedInterface(name: "lo", mac: nil, addresses: [])
         guest.interfaces = AddressMatch.attach([loopback] + inside, to: nics, origin: .agent)
         guest.runState = runState
@@ -241,7 +242,7 @@ struct ListeningHosts {
     private mutating func hearARP(
         among frames: [PortFrame], tag: VLANID?, from vmid: UInt32, nic: Int
     ) throws {
-        let nics = state.guest(numbered: vmid)?.guest.interfaces ?? []
+        let nics = state.guest(numbered: VMID(vmid, at: .lone))?.guest.interfaces ?? []
         guard let mac = nics.first(where: { $0.key == "net\(nic)" })?.mac else { return }
         let port = BridgeSighting.NIC(vmid: vmid, key: "net\(nic)")
         var uses = AddressUses()
@@ -263,7 +264,9 @@ struct ListeningHosts {
         let node = try #require(guests[vmid]).node
         let findings =
             uses.guestMACFindings(in: state, atSeconds: now.seconds)
-            + uses.findings(on: node, everywhere: false, in: state, atSeconds: now.seconds)
+            + uses.findings(
+                on: HostID(node, at: .lone), everywhere: false, in: state, atSeconds: now.seconds
+            )
             .filter { $0.kernelCheck == nil }
         for (pool, found) in Dictionary(grouping: findings, by: \.pool) {
             try report(DeviceReport(found.map(\.device), in: pool))
@@ -274,7 +277,8 @@ struct ListeningHosts {
     mutating func advertise(_ heard: [RouterAdvertisement]) throws {
         for node in prefixes.keys.sorted() {
             var links =
-                state.links[node] ?? HostLinks(node: node, links: [], hasPendingChanges: false)
+                state.links[HostID(node, at: .lone)]
+                ?? HostLinks(node: node, links: [], hasPendingChanges: false)
             prefixes[node]?.mergeStored(links.prefixes, at: now.instant)
             guard
                 prefixes[node]?.record([.init(bridge: "vmbr0"): heard], on: links, at: now.instant)
@@ -331,7 +335,8 @@ struct ListeningHosts {
         now = end
         try ask(respond)
         try advertise([])
-        for vmid in guests.keys.sorted().filter(HeardAddressValidator(state).hasReusedAddress) {
+        for vmid in guests.keys.sorted()
+        where HeardAddressValidator(state).hasReusedAddress(VMID(vmid, at: .lone)) {
             try sendReport(vmid)
         }
         if exchange(&reviewedIndex, with: state.index) != state.index {
@@ -351,7 +356,7 @@ struct ListeningHosts {
     }
 
     private func needsReview(_ vmid: UInt32) -> Bool {
-        state.guest(numbered: vmid)?.guest.needsPeriodicCheck ?? false
+        state.guest(numbered: VMID(vmid, at: .lone))?.guest.needsPeriodicCheck ?? false
     }
 
     private mutating func ask(_ respond: Responder) throws {
@@ -446,7 +451,7 @@ struct ListeningHosts {
     }
 
     private mutating func report(of vmid: UInt32, on node: String) -> GuestReport? {
-        let known = state.guest(numbered: vmid)
+        let known = state.guest(numbered: VMID(vmid, at: .lone))
         let draft = merges[node]?.draft(
             of: vmid, known: known?.reported, isGone: known?.goneAtSeconds != nil, at: now)
         let reports = merges[node]?.reports(
