@@ -35,7 +35,7 @@ func address(_ number: Int, in network: Int) -> String {
     "10.\(network).\(number / 250).\(number % 250 + 1)"
 }
 
-func guest(_ number: Int, cluster: ClusterID) -> IPAMGuest {
+func guest(_ number: Int) -> IPAMGuest {
     let id = GuestID(vmid: VMID(UInt32(1_000 + number), at: .lone), incarnation: "bench")
     var guest = IPAMGuest(id: id, kind: .qemu, name: "vm\(number)", runState: .running)
     guest.virtualCPUs = 2
@@ -129,7 +129,7 @@ let configuration = settings()
 let setup = try NetBoxSetup(configuration)
 for field in try await setup.missingFields() { try await setup.make(field) }
 let provider = try NetBoxProvider(configuration)
-let all = (0..<count).map { guest($0, cluster: configuration.cluster) }
+let all = (0..<count).map(guest)
 var guests = Dictionary(uniqueKeysWithValues: all.map { ($0.id, $0) })
 
 let type = try await call(

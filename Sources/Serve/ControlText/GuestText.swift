@@ -9,8 +9,9 @@ extension GuestListAnswer: TabularAnswer {
 
     /// A table, in which a guest with several names or addresses takes several lines.
     package var text: String {
-        // With one site, the first column is left out.
-        let skipped = guests.contains { $0.site != nil } ? 0 : 1
+        // With one site, the first column is there only for those who choose it.
+        let hasSites = guests.contains { $0.site != nil }
+        let skipped = hasSites || TableLayout.current.columns != nil ? 0 : 1
         var table = TextTable(
             Array(Self.headings[skipped...]), minor: ["TYPE", "NODE", "STATUS", "UNPUBLISHED"],
             whole: ["SITE", "VMID", "NAME", "PUBLISHED NAME", "ADDRESS"])
