@@ -157,6 +157,10 @@ class Files:
 class Host(Control):
     """A Proxmox host: its bridges, guests, files and programs."""
 
+    # Added to a VMID in the names of namespaces and in hardware addresses, since another Proxmox
+    # installation may have the same VMID.
+    vmid_offset = 0
+
     def __init__(self, name, directory, namespace=None):
         super().__init__(directory / 'control', PROGRAMS / 'pipamctl')
         self.name, self.directory, self.namespace = name, directory, namespace
@@ -191,7 +195,7 @@ class Host(Control):
 
     def start_container(self, vmid, bridge, *addresses):
         """Starts a container, in a namespace that is called ct and its number."""
-        name = 'ct{0}'.format(vmid)
+        name = 'ct{0}'.format(vmid + self.vmid_offset)
         ip('netns add ' + name)
         self.set_processes(vmid, 'lxc', True)
         self.plug_in(vmid, 0, bridge)
@@ -200,16 +204,16 @@ class Host(Control):
 
     def plug_in(self, vmid, number, bridge):
         """Gives a container an interface."""
-        link = 'veth{0}i{1}'.format(vmid, number)
+        link, unique = 'veth{0}i{1}'.format(vmid, number), vmid + self.vmid_offset
         self.ip('link add {0} type veth peer name eth{1} address {2} netns ct{3}'.format(
-                    link, number, mac(vmid, number), vmid),
+                    link, number, mac(unique, number), unique),
                 'link set {0} master {1} up'.format(link, bridge))
 
     def stop_container(self, vmid):
         """Stops a container as LXC does: the processes end, then the interface goes."""
         self.set_processes(vmid, 'lxc', False)
         self.ip('link delete veth{0}i0'.format(vmid))
-        ip('netns delete ct{0}'.format(vmid))
+        ip('netns delete ct{0}'.format(vmid + self.vmid_offset))
 
     def start_machine(self, vmid, bridge):
         """Starts a machine as Proxmox does: the interface exists before it is on its bridge."""

@@ -175,14 +175,15 @@ class Lab:
         self.servers = {}
         self.ended = set()
 
-    def new_host(self, name=None):
-        """A further machine, which is no Proxmox host yet."""
-        node = len(self.machines) + 1
+    def new_host(self, name=None, proxmox=None):
+        """A further machine, which is no Proxmox host yet. It is for the lab's own Proxmox, unless
+        another is given."""
+        node, proxmox = len(self.machines) + 1, proxmox or self.proxmox
         name = name or f'pve{node}'
         if node not in NODES:
             self.network.join(node)
-        self.machines.append(Host(node, name, self.directory / name, self.programs,
-                                  {'PVEUM_STATE': str(self.proxmox.accounts)}))
+        self.machines.append(Host(node, name, proxmox.directory / name, self.programs,
+                                  {'PVEUM_STATE': str(proxmox.accounts)}))
         return self.machines[-1]
 
     def start(self, timers=TIMERS):

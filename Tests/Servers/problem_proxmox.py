@@ -107,14 +107,15 @@ class Files(host_lab.Files):
 class Proxmox:
     """The cluster. `api` is fakepve, for faults of the API alone."""
 
-    def __init__(self, directory):
+    def __init__(self, directory, address=cluster_network.HUB, name='lab'):
+        self.name = name
         self.pem, key = certificate()
         write(directory / 'api.pem', self.pem + key)
         self.accounts = directory / 'pveum.json'
         self.accounts.write_text('{}')
         self.directory = directory
         self.is_cluster = True
-        self._begin(cluster_network.HUB, Files(directory / 'pmxcfs', self.pem))
+        self._begin(address, Files(directory / 'pmxcfs', self.pem))
 
     def _begin(self, address, files):
         """Starts the API of an installation without hosts."""
@@ -208,7 +209,7 @@ class Proxmox:
     def tell_members(self):
         nodes = {host.name: {'id': host.node, 'online': int(self.api.nodes[host.name]['online']),
                              'ip': host.address} for host in self.hosts}
-        cluster = {'name': 'lab', 'version': len(nodes), 'nodes': len(nodes),
+        cluster = {'name': self.name, 'version': len(nodes), 'nodes': len(nodes),
                    'quorate': int(self.api.quorate)}
         for host in self.hosts:
             self.api.addresses[host.name] = host.address
@@ -231,13 +232,13 @@ class Proxmox:
         host.start_container(vmid, 'vmbr0', *([f'{address}/24'] if address else []))
 
     def add_stopped_container(self, host, vmid, name, address, **config):
-        net0 = f'name=eth0,bridge=vmbr0,hwaddr={host_lab.mac(vmid).upper()},ip='
+        net0 = f'name=eth0,bridge=vmbr0,hwaddr={host_lab.mac(vmid + host.vmid_offset).upper()},ip='
         self._add(host, vmid, 'lxc', {
             'hostname': name, 'net0': net0 + (f'{address}/24' if address else 'dhcp'), **config})
 
     def add_vm(self, host, vmid, name, **config):
         """Makes and starts a VM, in which no guest agent runs."""
-        net0 = f'virtio={host_lab.mac(vmid).upper()},bridge=vmbr0'
+        net0 = f'virtio={host_lab.mac(vmid + host.vmid_offset).upper()},bridge=vmbr0'
         self._add(host, vmid, 'qemu', {'name': name, 'net0': net0, **config})
         host.start_machine(vmid, 'vmbr0')
 
@@ -268,7 +269,7 @@ class Proxmox:
         net0 = self.guests[vmid][2]['net0']
         self.set(vmid, net0=f'{net0.split(",ip=")[0]},ip={address}/24')
         host_lab.ip('address flush dev eth0', f'address add {address}/24 dev eth0',
-                    inside=f'ct{vmid}')
+                    inside=f'ct{vmid + self.guests[vmid][0].vmid_offset}')
 
     def start_guest_agent(self, vmid, *addresses):
         """A guest agent in the VM answers from now on."""

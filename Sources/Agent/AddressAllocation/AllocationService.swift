@@ -389,7 +389,7 @@ extension Command.Body {
         switch self {
         case .settleClaim, .freeAddress, .advance, .allocate(.keep), .restoreBackup, .edit: true
         // An entry moves with its record.
-        case .editRecords: true
+        case .editRecords, .changeSite(.remove): true
         default: false
         }
     }

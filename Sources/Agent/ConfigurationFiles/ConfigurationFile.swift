@@ -1,5 +1,6 @@
 package import Documents
 import GuardedFiles
+package import Inventory
 import OpenSSL
 import SettingsSchema
 
@@ -29,7 +30,7 @@ package enum ConfigurationFile {
         /// The result of reading the shared settings file; `nil` on a host that shares none.
         package internal(set) var shared: SharedSettingsReading?
         /// The validated values of the host's own file and the shared one.
-        package let configuration: Configuration
+        package private(set) var configuration: Configuration
         /// Digests of the provider settings, for comparison with other hosts.
         package let providers: ProviderDigests
         /// The providers that are configured only in part.
@@ -40,6 +41,13 @@ package enum ConfigurationFile {
         var shareable = DocumentNode(.table([]), line: 0)
         /// Things that work but should be known; log each.
         package internal(set) var warnings: [ConfigurationWarning]
+
+        /// The same with routing domains for further bridges. Those of the file win.
+        package func adding(_ routingDomains: [String: RoutingDomain]) -> Loaded {
+            var loaded = self
+            loaded.configuration.proxmox.routingDomains.merge(routingDomains) { own, _ in own }
+            return loaded
+        }
 
         /// The problem to report if `proxmox.ca_file` could not be used; `nil` if it is not set.
         package var caProblem: ConfigurationProblem? {

@@ -21,7 +21,7 @@ package struct MemberHostReporter: Sendable {
     /// Adds members that are missing among the hosts, until the task is cancelled.
     package func run() async {
         while !Task.isCancelled {
-            if await stateStore.lead.isOurs { await report() }
+            if await stateStore.reportsForSite { await report() }
             await Task.pause(untilBeat: Self.interval)
         }
     }

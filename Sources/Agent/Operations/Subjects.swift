@@ -67,9 +67,14 @@ package struct Subjects: Sendable {
             settings.routes, history.routes, undo.routes, backups.routes, clusterStatus.routes,
             memberList.routes, members.routes, joins.routes, statusRoutes,
             links.routes, muting.routes, notify.routes, resolverEdits.routes, providerList.routes,
-            restores.routes,
+            restores.routes, sites.routes, siteJoins.routes, siteLeaves.routes,
         ]
         return Router(Array(routes.joined()), events: events, host: peers)
+    }
+
+    /// Makes a claim for a host of another site, and returns the encoded answer.
+    package func answer(forwardedClaim octets: [UInt8]) async -> [UInt8] {
+        await claims.answer(forwarded: octets)
     }
 
     private var statusRoutes: [Route] {
@@ -165,6 +170,10 @@ package struct Subjects: Sendable {
     var memberList: MemberListOperations { .init(store: store, peers: peers, cluster: cluster) }
     var members: MemberOperations { .init(store: store, peers: peers, cluster: cluster) }
     var joins: JoinOperations { .init(store: store, peers: peers, cluster: cluster) }
+    var sites: SiteOperations { .init(store: store, peers: peers, members: members) }
+    var siteJoins: SiteJoinOperations { .init(store: store, peers: peers, files: files) }
+    var siteLeaves: SiteLeaveOperations { .init(store: store, peers: peers, files: files) }
+    package var siteAdmissions: SiteAdmissions { .init(store: store, peers: peers) }
     package var status: StatusReport { .init(survey, backups: backupWatch) }
     package var health: HealthCheck { .init(survey) }
     var links: LinkOperations { .init(webLinks: webLinks) }

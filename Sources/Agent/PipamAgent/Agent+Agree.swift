@@ -45,6 +45,10 @@ extension Agent {
         handlers.answerForwarded = { [router = subjects.router] in
             await ControlForwarding.answer(to: $0, by: router)
         }
+        handlers.answerSite = { [admissions = subjects.siteAdmissions] in
+            await admissions.answer($0)
+        }
+        handlers.answerClaim = { [subjects] in await subjects.answer(forwardedClaim: $0) }
         handlers.refusals = { await updateNotices.receive($0) }
         handlers.answerMail = { await mail.answer($0) }
         handlers.handsOverVote = { files.loaded.configuration.handsOverVote }

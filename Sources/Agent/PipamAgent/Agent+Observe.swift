@@ -55,6 +55,7 @@ extension Agent {
             preconditionFailure("there is no cluster yet")
         }
         let site = stateStore.site
+        let loaded = loaded.adding(await stateStore.read { $0.sites[site].routingDomains })
         let isAsked = loaded.sourceProblem == nil && !loaded.isHostAlone
         let proposer = GuestProposer(
             GuestMerge(loaded.configuration, site: site), stateStore: stateStore,

@@ -78,10 +78,10 @@ extension StateStore.AppliedChanges {
 }
 
 extension Command.Body {
-    /// The command may change the members' addresses.
+    /// The command may change the members' addresses or sites.
     fileprivate var concernsMembers: Bool {
         switch self {
-        case .found, .reportMember: true
+        case .found, .reportMember, .addSite, .changeSite(.remove), .restoreBackup: true
         default: false
         }
     }

@@ -131,6 +131,11 @@ package actor StateStore {
         ownSite.withLock { $0 = site }
     }
 
+    /// Whether this node reports what concerns its whole site: it leads, or is that site's reporter.
+    package var reportsForSite: Bool {
+        lead.isOurs || state.sites[site].attendance.reporter == submissions.node
+    }
+
     /// Whether no submission waits for its outcome.
     package var isIdle: Bool { submissions.count == 0 }
 

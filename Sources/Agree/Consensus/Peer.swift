@@ -6,8 +6,11 @@ package struct Peer: Hashable, Sendable {
     package let identity: String
     /// The peer's addresses as `host:port`, in the order to try.
     package let addresses: [String]
+    /// The name of the site whose CA its certificate has to be from; `nil` for this node's.
+    package let site: String?
 
-    package init(replica: ReplicaID, identity: String, addresses: [String]) {
+    package init(replica: ReplicaID, identity: String, addresses: [String], site: String? = nil) {
+        self.site = site
         self.replica = replica
         self.identity = identity
         self.addresses = addresses

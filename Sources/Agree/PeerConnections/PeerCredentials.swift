@@ -1,3 +1,4 @@
+import Consensus
 import OpenSSL
 
 /// A node's certificate and key, and the CAs that it trusts, all in PEM form.
@@ -7,6 +8,10 @@ package struct PeerCredentials: Hashable, Sendable {
     package let key: String
     /// The trusted CAs: two while one replaces the other.
     package let caCertificates: String
+    /// The CAs of the other sites, by the site's name.
+    package var otherSites: [String: [String]] = [:]
+    /// The CAs of sites that were removed. Their hosts may connect, only to be told so.
+    package var removedSites: [String] = []
 
     package init(chain: String, key: String, caCertificates: String) {
         self.chain = chain
@@ -37,7 +42,15 @@ struct PeerTLS: Sendable {
     let credentials: PeerCredentials
     let client: TLSContext
     let server: TLSContext
-    private let caCertificates: [Certificate]
+    /// Each trusted CA with whose it is, this site's first.
+    private let issuers: [(ca: Certificate, owner: Issuer)]
+
+    /// Whose CA has issued a certificate.
+    enum Issuer: Equatable {
+        case ownSite
+        case site(String)
+        case removedSite
+    }
 
     /// Builds the contexts. Throws if the credentials do not match each other or `identity`.
     init(_ credentials: PeerCredentials, identity: String) throws(PeerError) {
@@ -54,24 +67,41 @@ struct PeerTLS: Sendable {
             // For nodes that know the CA only by its fingerprint.
             if !chain.contains(issuer) { chain.append(issuer) }
             let key = try PrivateKey(pem: credentials.key)
+            // One site's unreadable CA must not keep this host from the others.
+            let foreign =
+                credentials.otherSites.flatMap { name, texts in
+                    texts.map { ($0, Issuer.site(name)) }
+                }
+                + credentials.removedSites.map { ($0, Issuer.removedSite) }
+            issuers =
+                caCertificates.map { ($0, .ownSite) }
+                + foreign.compactMap { text, owner in
+                    (try? Certificate(pem: text)).map { ($0, owner) }
+                }
+            let trusted = issuers.map(\.ca)
             client = try TLSContext(
-                role: .client, chain: chain, key: key, trust: .caCertificates(caCertificates),
+                role: .client, chain: chain, key: key, trust: .caCertificates(trusted),
                 protocols: [TLSProtocol(PeerProtocol.raft)])
             server = try TLSContext(
-                role: .server, chain: chain, key: key, trust: .caCertificates(caCertificates),
+                role: .server, chain: chain, key: key, trust: .caCertificates(trusted),
                 protocols: [
                     TLSProtocol(PeerProtocol.raft),
                     TLSProtocol(PeerProtocol.join, asksForCertificate: false),
                 ])
-            self.caCertificates = caCertificates
             self.credentials = credentials
         } catch {
             throw .unusableCredentials(reason: "\(error)")
         }
     }
 
-    /// Whether one of our CAs issued the certificate.
-    func trusts(_ certificate: Certificate) -> Bool {
-        caCertificates.contains { certificate.isIssued(by: $0) }
+    /// Whose CA has issued the certificate; `nil` if it is none that this node trusts.
+    func issuer(of certificate: Certificate) -> Issuer? {
+        issuers.first { certificate.isIssued(by: $0.ca) }?.owner
+    }
+
+    /// Whether the certificate is from the CA of the peer's own site.
+    func isFromOwnSite(_ certificate: Certificate, of peer: Peer) -> Bool {
+        let other = peer.site.flatMap { credentials.otherSites[$0] == nil ? nil : $0 }
+        return issuer(of: certificate) == (other.map(Issuer.site) ?? .ownSite)
     }
 }

@@ -5,8 +5,10 @@ package enum PeerCaller: Hashable, Sendable {
     /// A member of the cluster.
     case member(ReplicaID, identity: String)
     /// A node with a certificate of the cluster's CA that is no member. It may ask to become one,
-    /// and nothing else.
-    case certified(identity: String)
+    /// and nothing else. `site` is the one whose CA that is; `nil` for this node's.
+    case certified(identity: String, site: String? = nil)
+    /// A node with a certificate of a site that was removed.
+    case removed
     /// A node without a certificate. Its request has to carry its own proof.
     case anonymous(address: String)
 }

@@ -74,6 +74,15 @@ final class PeerHub {
     /// The member whose certificate has this name; `nil` if it is none.
     func member(_ identity: String) -> ReplicaID? { identities[identity] }
 
+    /// Whether a certificate may stand for a name: a peer's only if it is from that peer's own site,
+    /// and none if its site was removed.
+    func accepts(_ certificate: Certificate, as identity: String) -> Bool {
+        guard let peer = identities[identity].flatMap({ peers[$0] }) else {
+            return tls.issuer(of: certificate) != .removedSite
+        }
+        return tls.isFromOwnSite(certificate, of: peer)
+    }
+
     /// The peer with this number; `nil` if it is none.
     func peer(_ replica: ReplicaID) -> Peer? { peers[replica] }
 
@@ -131,7 +140,8 @@ final class PeerHub {
     ) {
         let connection = DialledConnection(
             target: target, hello: hello(purpose), limits: settings.limits, log: log,
-            events: events)
+            events: events
+        ) { [weak self] in self?.accepts($0, as: target.identity) ?? false }
         started(connection)
         guard !isStopped, let address = MemberAddress(target.address) else {
             let bound = NIOLoopBound(connection, eventLoop: loop)
@@ -213,7 +223,9 @@ final class PeerHub {
         guard tls.credentials != self.tls.credentials else { return }
         self.tls = tls
         for connection in accepted.values {
-            if let certificate = connection.certificate, !tls.trusts(certificate) {
+            guard let certificate = connection.certificate else { continue }
+            let issuer = tls.issuer(of: certificate)
+            if issuer == nil || issuer == .removedSite && connection.member != nil {
                 connection.refuse(.authority, "its CA is no longer trusted")
             }
         }

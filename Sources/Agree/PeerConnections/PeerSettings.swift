@@ -67,7 +67,7 @@ package struct PeerLimits: Sendable {
     /// The most open connections from nodes that are not members.
     package var nonMembers = 8
     /// The most unauthenticated join requests per minute from one address.
-    package var joinsPerMinute = 6
+    package var joinsPerMinute = 20
     /// The most snapshots being sent at once; as many may be received.
     package var snapshots = 2
     package var snapshotOctetsPerSecond = 50_000_000

@@ -534,6 +534,14 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     set {_uniqueStorage()._body = .addSite(newValue)}
   }
 
+  package var changeSite: MessageChangeSite {
+    get {
+      if case .changeSite(let v)? = _storage._body {return v}
+      return MessageChangeSite()
+    }
+    set {_uniqueStorage()._body = .changeSite(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Body: Equatable, Sendable {
@@ -589,6 +597,7 @@ package nonisolated struct MessageCommand: @unchecked Sendable {
     case settleTransfers(MessageSettleTransfers)
     case adopt(MessageAdopt)
     case addSite(MessageAddSite)
+    case changeSite(MessageChangeSite)
 
   }
 
@@ -3820,54 +3829,291 @@ package nonisolated struct MessageAllowReplacement: Sendable {
 }
 
 /// Lets the hosts of another Proxmox installation become members. From level 9 on.
-package nonisolated struct MessageAddSite: Sendable {
+package nonisolated struct MessageAddSite: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var site: String = String()
+  package var site: String {
+    get {_storage._site}
+    set {_uniqueStorage()._site = newValue}
+  }
 
   /// The name of the site that is there already, which may get it by this command.
-  package var home: String = String()
+  package var home: String {
+    get {_storage._home}
+    set {_uniqueStorage()._home = newValue}
+  }
+
+  package var homeAuthorities: [String] {
+    get {_storage._homeAuthorities}
+    set {_uniqueStorage()._homeAuthorities = newValue}
+  }
+
+  package var content: MessageSiteContent {
+    get {_storage._content ?? MessageSiteContent()}
+    set {_uniqueStorage()._content = newValue}
+  }
+  /// Returns true if `content` has been explicitly set.
+  package var hasContent: Bool {_storage._content != nil}
+  /// Clears the value of `content`. Subsequent reads from it will return its default value.
+  package mutating func clearContent() {_uniqueStorage()._content = nil}
+
+  package var networks: [MessageChangeNetwork] {
+    get {_storage._networks}
+    set {_uniqueStorage()._networks = newValue}
+  }
+
+  package var separatePorts: [String] {
+    get {_storage._separatePorts}
+    set {_uniqueStorage()._separatePorts = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// What a Proxmox installation brings along when it becomes a site.
+package nonisolated struct MessageSiteContent: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// The certificates of its CAs, in PEM form.
+  package var authorities: [String] = []
+
+  package var rules: MessageSiteRules {
+    get {_rules ?? MessageSiteRules()}
+    set {_rules = newValue}
+  }
+  /// Returns true if `rules` has been explicitly set.
+  package var hasRules: Bool {self._rules != nil}
+  /// Clears the value of `rules`. Subsequent reads from it will return its default value.
+  package mutating func clearRules() {self._rules = nil}
+
+  package var hosts: [MessageHost] = []
+
+  package var guests: [MessageGuestReport] = []
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _rules: MessageSiteRules? = nil
+}
+
+/// Which guests of a site get names, and which may choose them.
+package nonisolated struct MessageSiteRules: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Set in the settings, which hold the rules of all sites.
+  package var site: String = String()
+
+  package var guests: MessageGuestFilter {
+    get {_guests ?? MessageGuestFilter()}
+    set {_guests = newValue}
+  }
+  /// Returns true if `guests` has been explicitly set.
+  package var hasGuests: Bool {self._guests != nil}
+  /// Clears the value of `guests`. Subsequent reads from it will return its default value.
+  package mutating func clearGuests() {self._guests = nil}
+
+  package var mappings: [MessageSettings.Mapping] = []
+
+  package var skipped: [String] = []
+
+  package var withdrawsStopped: Bool = false
+
+  package var usesHostNames: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _guests: MessageGuestFilter? = nil
+}
+
+/// Which members of a site answer the leader.
+package nonisolated struct MessageSiteAttendance: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var reporter: MessageNodeKey {
+    get {_reporter ?? MessageNodeKey()}
+    set {_reporter = newValue}
+  }
+  /// Returns true if `reporter` has been explicitly set.
+  package var hasReporter: Bool {self._reporter != nil}
+  /// Clears the value of `reporter`. Subsequent reads from it will return its default value.
+  package mutating func clearReporter() {self._reporter = nil}
+
+  package var silentHosts: [String] = []
+
+  package var silentSinceSeconds: UInt64 {
+    get {_silentSinceSeconds ?? 0}
+    set {_silentSinceSeconds = newValue}
+  }
+  /// Returns true if `silentSinceSeconds` has been explicitly set.
+  package var hasSilentSinceSeconds: Bool {self._silentSinceSeconds != nil}
+  /// Clears the value of `silentSinceSeconds`. Subsequent reads from it will return its default value.
+  package mutating func clearSilentSinceSeconds() {self._silentSinceSeconds = nil}
+
+  package var isAway: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _reporter: MessageNodeKey? = nil
+  fileprivate var _silentSinceSeconds: UInt64? = nil
+}
+
+package nonisolated struct MessageSiteDetails: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var authorities: [String] = []
+
+  /// What its Proxmox users may do: 0 nothing, 1 look, 2 change.
+  package var logins: UInt32 = 0
+
+  package var attendance: MessageSiteAttendance {
+    get {_attendance ?? MessageSiteAttendance()}
+    set {_attendance = newValue}
+  }
+  /// Returns true if `attendance` has been explicitly set.
+  package var hasAttendance: Bool {self._attendance != nil}
+  /// Clears the value of `attendance`. Subsequent reads from it will return its default value.
+  package mutating func clearAttendance() {self._attendance = nil}
+
+  /// Its bridges and VLANs that are in a routing domain of their own, and the name of that.
+  package var separatePorts: [String] = []
+
+  package var routingDomain: String = String()
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _attendance: MessageSiteAttendance? = nil
+}
+
+/// From level 9 on.
+package nonisolated struct MessageChangeSite: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Empty for `closed_until_seconds`.
+  package var site: String = String()
+
+  package var change: MessageChangeSite.OneOf_Change? = nil
+
+  package var remove: Bool {
+    get {
+      if case .remove(let v)? = change {return v}
+      return false
+    }
+    set {change = .remove(newValue)}
+  }
+
+  package var rules: MessageSiteRules {
+    get {
+      if case .rules(let v)? = change {return v}
+      return MessageSiteRules()
+    }
+    set {change = .rules(newValue)}
+  }
+
+  package var logins: UInt32 {
+    get {
+      if case .logins(let v)? = change {return v}
+      return 0
+    }
+    set {change = .logins(newValue)}
+  }
+
+  package var attendance: MessageSiteAttendance {
+    get {
+      if case .attendance(let v)? = change {return v}
+      return MessageSiteAttendance()
+    }
+    set {change = .attendance(newValue)}
+  }
+
+  package var closedUntilSeconds: UInt64 {
+    get {
+      if case .closedUntilSeconds(let v)? = change {return v}
+      return 0
+    }
+    set {change = .closedUntilSeconds(newValue)}
+  }
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package nonisolated enum OneOf_Change: Equatable, Sendable {
+    case remove(Bool)
+    case rules(MessageSiteRules)
+    case logins(UInt32)
+    case attendance(MessageSiteAttendance)
+    case closedUntilSeconds(UInt64)
+
+  }
 
   package init() {}
 }
 
 /// A site other than home. From level 9 on.
-package nonisolated struct MessageSite: Sendable {
+package nonisolated struct MessageSite: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  package var name: String = String()
+  package var name: String {
+    get {_storage._name}
+    set {_uniqueStorage()._name = newValue}
+  }
 
   package var sdn: MessageReportSDN {
-    get {_sdn ?? MessageReportSDN()}
-    set {_sdn = newValue}
+    get {_storage._sdn ?? MessageReportSDN()}
+    set {_uniqueStorage()._sdn = newValue}
   }
   /// Returns true if `sdn` has been explicitly set.
-  package var hasSdn: Bool {self._sdn != nil}
+  package var hasSdn: Bool {_storage._sdn != nil}
   /// Clears the value of `sdn`. Subsequent reads from it will return its default value.
-  package mutating func clearSdn() {self._sdn = nil}
+  package mutating func clearSdn() {_uniqueStorage()._sdn = nil}
 
   /// The networks of its SDN, as a change of none.
   package var sdnNetworks: MessageChangeSDN {
-    get {_sdnNetworks ?? MessageChangeSDN()}
-    set {_sdnNetworks = newValue}
+    get {_storage._sdnNetworks ?? MessageChangeSDN()}
+    set {_uniqueStorage()._sdnNetworks = newValue}
   }
   /// Returns true if `sdnNetworks` has been explicitly set.
-  package var hasSdnNetworks: Bool {self._sdnNetworks != nil}
+  package var hasSdnNetworks: Bool {_storage._sdnNetworks != nil}
   /// Clears the value of `sdnNetworks`. Subsequent reads from it will return its default value.
-  package mutating func clearSdnNetworks() {self._sdnNetworks = nil}
+  package mutating func clearSdnNetworks() {_uniqueStorage()._sdnNetworks = nil}
+
+  package var details: MessageSiteDetails {
+    get {_storage._details ?? MessageSiteDetails()}
+    set {_uniqueStorage()._details = newValue}
+  }
+  /// Returns true if `details` has been explicitly set.
+  package var hasDetails: Bool {_storage._details != nil}
+  /// Clears the value of `details`. Subsequent reads from it will return its default value.
+  package mutating func clearDetails() {_uniqueStorage()._details = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
-  fileprivate var _sdn: MessageReportSDN? = nil
-  fileprivate var _sdnNetworks: MessageChangeSDN? = nil
+  fileprivate var _storage = _StorageClass.defaultInstance
 }
 
 package nonisolated struct MessageMember: Sendable {
@@ -6189,6 +6435,12 @@ package nonisolated struct MessageSettings: @unchecked Sendable {
     set {_uniqueStorage()._classlessZones = newValue}
   }
 
+  /// The rules of the sites whose files do not count. From level 9 on.
+  package var sites: [MessageSiteRules] {
+    get {_storage._sites}
+    set {_uniqueStorage()._sites = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated struct Translation: Sendable {
@@ -6507,6 +6759,12 @@ package nonisolated struct MessageAddedNetwork: @unchecked Sendable {
   package var hasProbes: Bool {_storage._probes != nil}
   /// Clears the value of `probes`. Subsequent reads from it will return its default value.
   package mutating func clearProbes() {_uniqueStorage()._probes = nil}
+
+  /// Another pipam gives out addresses in it too. From level 9 on.
+  package var isShared: Bool {
+    get {_storage._isShared}
+    set {_uniqueStorage()._isShared = newValue}
+  }
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -7353,6 +7611,37 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
     set {_uniqueStorage()._homeSite = newValue}
   }
 
+  package var homeDetails: MessageSiteDetails {
+    get {_storage._homeDetails ?? MessageSiteDetails()}
+    set {_uniqueStorage()._homeDetails = newValue}
+  }
+  /// Returns true if `homeDetails` has been explicitly set.
+  package var hasHomeDetails: Bool {_storage._homeDetails != nil}
+  /// Clears the value of `homeDetails`. Subsequent reads from it will return its default value.
+  package mutating func clearHomeDetails() {_uniqueStorage()._homeDetails = nil}
+
+  /// The site that was there before all others, if that is not home.
+  package var firstSite: String {
+    get {_storage._firstSite ?? String()}
+    set {_uniqueStorage()._firstSite = newValue}
+  }
+  /// Returns true if `firstSite` has been explicitly set.
+  package var hasFirstSite: Bool {_storage._firstSite != nil}
+  /// Clears the value of `firstSite`. Subsequent reads from it will return its default value.
+  package mutating func clearFirstSite() {_uniqueStorage()._firstSite = nil}
+
+  /// The CAs of sites that were removed.
+  package var formerAuthorities: [String] {
+    get {_storage._formerAuthorities}
+    set {_uniqueStorage()._formerAuthorities = newValue}
+  }
+
+  /// Until when people's changes are refused, since this installation is joining another.
+  package var closedUntilSeconds: UInt64 {
+    get {_storage._closedUntilSeconds}
+    set {_uniqueStorage()._closedUntilSeconds = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -8133,7 +8422,7 @@ nonisolated extension MessageNodeKey: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Command"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{1}edit\0\u{4}\u{f}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0\u{2}\u{14}keyed\0\u{4}t\u{2}report_resolver\0\u{4}H\u{3}settle_transfers\0\u{2}d\u{1}adopt\0\u{4}\u{a}add_site\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_seconds\0\u{1}found\0\u{1}configure\0\u{3}report_guests\0\u{3}report_hosts\0\u{3}report_gone\0\u{1}advance\0\u{3}record_writes\0\u{1}owe\0\u{1}approve\0\u{3}release_brake\0\u{3}pause_publishing\0\u{3}report_sdn\0\u{1}term\0\u{3}covered_nodes\0\u{3}report_member\0\u{3}request_join\0\u{3}allow_replacement\0\u{3}settle_settings\0\u{3}raise_level\0\u{3}claim_address\0\u{3}settle_claim\0\u{3}turn_clock_back\0\u{3}change_network\0\u{1}edit\0\u{4}\u{f}edit_records\0\u{3}stage_records\0\u{3}import_zone\0\u{3}remove_zone\0\u{4}\u{7}sign_zone\0\u{3}publish_zone\0\u{3}unsign_zone\0\u{4}\u{8}keep_secret\0\u{3}share_secret\0\u{4}'reverse_zone\0\u{4}d\u{1}owe_guests\0\u{3}record_guests\0\u{4}\u{13}provision_record\0\u{3}reserve_address\0\u{3}free_address\0\u{2}\u{12}author\0\u{3}hide_guest\0\u{3}restore_state\0\u{3}stage_backup\0\u{3}restore_backup\0\u{4}\u{10}keep_marks\0\u{3}forget_provider\0\u{4}\u{13}report_links\0\u{3}report_devices\0\u{4};allocate_address\0\u{4}<change_sdn\0\u{2}\u{14}keyed\0\u{4}t\u{2}report_resolver\0\u{4}H\u{3}settle_transfers\0\u{2}d\u{1}adopt\0\u{4}\u{a}add_site\0\u{3}change_site\0")
 
   fileprivate class _StorageClass {
     var _timeSeconds: UInt64 = 0
@@ -8854,6 +9143,19 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
             _storage._body = .addSite(v)
           }
         }()
+        case 911: try {
+          var v: MessageChangeSite?
+          var hadOneofValue = false
+          if let current = _storage._body {
+            hadOneofValue = true
+            if case .changeSite(let m) = current {v = m}
+          }
+          try decoder.decodeSingularMessageField(value: &v)
+          if let v = v {
+            if hadOneofValue {try decoder.handleConflictingOneOf()}
+            _storage._body = .changeSite(v)
+          }
+        }()
         default: break
         }
       }
@@ -9092,6 +9394,10 @@ nonisolated extension MessageCommand: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case .addSite?: try {
         guard case .addSite(let v)? = _storage._body else { preconditionFailure() }
         try visitor.visitSingularMessageField(value: v, fieldNumber: 910)
+      }()
+      case .changeSite?: try {
+        guard case .changeSite(let v)? = _storage._body else { preconditionFailure() }
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 911)
       }()
       default: break
       }
@@ -14391,42 +14697,112 @@ nonisolated extension MessageAllowReplacement: SwiftProtobuf.Message, SwiftProto
 
 nonisolated extension MessageAddSite: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".AddSite"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}site\0\u{1}home\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}site\0\u{1}home\0\u{3}home_authorities\0\u{1}content\0\u{1}networks\0\u{3}separate_ports\0")
+
+  fileprivate class _StorageClass {
+    var _site: String = String()
+    var _home: String = String()
+    var _homeAuthorities: [String] = []
+    var _content: MessageSiteContent? = nil
+    var _networks: [MessageChangeNetwork] = []
+    var _separatePorts: [String] = []
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _site = source._site
+      _home = source._home
+      _homeAuthorities = source._homeAuthorities
+      _content = source._content
+      _networks = source._networks
+      _separatePorts = source._separatePorts
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
-    while let fieldNumber = try decoder.nextFieldNumber() {
-      // The use of inline closures is to circumvent an issue where the compiler
-      // allocates stack space for every case branch when no optimizations are
-      // enabled. https://github.com/apple/swift-protobuf/issues/1034
-      switch fieldNumber {
-      case 1: try { try decoder.decodeSingularStringField(value: &self.site) }()
-      case 2: try { try decoder.decodeSingularStringField(value: &self.home) }()
-      default: break
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularStringField(value: &_storage._site) }()
+        case 2: try { try decoder.decodeSingularStringField(value: &_storage._home) }()
+        case 3: try { try decoder.decodeRepeatedStringField(value: &_storage._homeAuthorities) }()
+        case 4: try { try decoder.decodeSingularMessageField(value: &_storage._content) }()
+        case 5: try { try decoder.decodeRepeatedMessageField(value: &_storage._networks) }()
+        case 6: try { try decoder.decodeRepeatedStringField(value: &_storage._separatePorts) }()
+        default: break
+        }
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    if !self.site.isEmpty {
-      try visitor.visitSingularStringField(value: self.site, fieldNumber: 1)
-    }
-    if !self.home.isEmpty {
-      try visitor.visitSingularStringField(value: self.home, fieldNumber: 2)
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if !_storage._site.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._site, fieldNumber: 1)
+      }
+      if !_storage._home.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._home, fieldNumber: 2)
+      }
+      if !_storage._homeAuthorities.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._homeAuthorities, fieldNumber: 3)
+      }
+      try { if let v = _storage._content {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+      } }()
+      if !_storage._networks.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._networks, fieldNumber: 5)
+      }
+      if !_storage._separatePorts.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._separatePorts, fieldNumber: 6)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageAddSite, rhs: MessageAddSite) -> Bool {
-    if lhs.site != rhs.site {return false}
-    if lhs.home != rhs.home {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._site != rhs_storage._site {return false}
+        if _storage._home != rhs_storage._home {return false}
+        if _storage._homeAuthorities != rhs_storage._homeAuthorities {return false}
+        if _storage._content != rhs_storage._content {return false}
+        if _storage._networks != rhs_storage._networks {return false}
+        if _storage._separatePorts != rhs_storage._separatePorts {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
 }
 
-nonisolated extension MessageSite: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
-  package static let protoMessageName: String = _protobuf_package + ".Site"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}sdn\0\u{3}sdn_networks\0")
+nonisolated extension MessageSiteContent: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".SiteContent"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}authorities\0\u{1}rules\0\u{1}hosts\0\u{1}guests\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -14434,9 +14810,10 @@ nonisolated extension MessageSite: SwiftProtobuf.Message, SwiftProtobuf._Message
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
-      case 2: try { try decoder.decodeSingularMessageField(value: &self._sdn) }()
-      case 3: try { try decoder.decodeSingularMessageField(value: &self._sdnNetworks) }()
+      case 1: try { try decoder.decodeRepeatedStringField(value: &self.authorities) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._rules) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.hosts) }()
+      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.guests) }()
       default: break
       }
     }
@@ -14447,22 +14824,387 @@ nonisolated extension MessageSite: SwiftProtobuf.Message, SwiftProtobuf._Message
     // allocates stack space for every if/case branch local when no optimizations
     // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
     // https://github.com/apple/swift-protobuf/issues/1182
-    if !self.name.isEmpty {
-      try visitor.visitSingularStringField(value: self.name, fieldNumber: 1)
+    if !self.authorities.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.authorities, fieldNumber: 1)
     }
-    try { if let v = self._sdn {
+    try { if let v = self._rules {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
     } }()
-    try { if let v = self._sdnNetworks {
+    if !self.hosts.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.hosts, fieldNumber: 3)
+    }
+    if !self.guests.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.guests, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageSiteContent, rhs: MessageSiteContent) -> Bool {
+    if lhs.authorities != rhs.authorities {return false}
+    if lhs._rules != rhs._rules {return false}
+    if lhs.hosts != rhs.hosts {return false}
+    if lhs.guests != rhs.guests {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageSiteRules: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".SiteRules"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}site\0\u{1}guests\0\u{1}mappings\0\u{1}skipped\0\u{3}withdraws_stopped\0\u{3}uses_host_names\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.site) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._guests) }()
+      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.mappings) }()
+      case 4: try { try decoder.decodeRepeatedStringField(value: &self.skipped) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.withdrawsStopped) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.usesHostNames) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.site.isEmpty {
+      try visitor.visitSingularStringField(value: self.site, fieldNumber: 1)
+    }
+    try { if let v = self._guests {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    if !self.mappings.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.mappings, fieldNumber: 3)
+    }
+    if !self.skipped.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.skipped, fieldNumber: 4)
+    }
+    if self.withdrawsStopped != false {
+      try visitor.visitSingularBoolField(value: self.withdrawsStopped, fieldNumber: 5)
+    }
+    if self.usesHostNames != false {
+      try visitor.visitSingularBoolField(value: self.usesHostNames, fieldNumber: 6)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageSiteRules, rhs: MessageSiteRules) -> Bool {
+    if lhs.site != rhs.site {return false}
+    if lhs._guests != rhs._guests {return false}
+    if lhs.mappings != rhs.mappings {return false}
+    if lhs.skipped != rhs.skipped {return false}
+    if lhs.withdrawsStopped != rhs.withdrawsStopped {return false}
+    if lhs.usesHostNames != rhs.usesHostNames {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageSiteAttendance: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".SiteAttendance"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}reporter\0\u{3}silent_hosts\0\u{3}silent_since_seconds\0\u{3}is_away\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._reporter) }()
+      case 2: try { try decoder.decodeRepeatedStringField(value: &self.silentHosts) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self._silentSinceSeconds) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.isAway) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._reporter {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if !self.silentHosts.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.silentHosts, fieldNumber: 2)
+    }
+    try { if let v = self._silentSinceSeconds {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 3)
+    } }()
+    if self.isAway != false {
+      try visitor.visitSingularBoolField(value: self.isAway, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageSiteAttendance, rhs: MessageSiteAttendance) -> Bool {
+    if lhs._reporter != rhs._reporter {return false}
+    if lhs.silentHosts != rhs.silentHosts {return false}
+    if lhs._silentSinceSeconds != rhs._silentSinceSeconds {return false}
+    if lhs.isAway != rhs.isAway {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageSiteDetails: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".SiteDetails"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}authorities\0\u{1}logins\0\u{1}attendance\0\u{3}separate_ports\0\u{3}routing_domain\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeRepeatedStringField(value: &self.authorities) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.logins) }()
+      case 3: try { try decoder.decodeSingularMessageField(value: &self._attendance) }()
+      case 4: try { try decoder.decodeRepeatedStringField(value: &self.separatePorts) }()
+      case 5: try { try decoder.decodeSingularStringField(value: &self.routingDomain) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.authorities.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.authorities, fieldNumber: 1)
+    }
+    if self.logins != 0 {
+      try visitor.visitSingularUInt32Field(value: self.logins, fieldNumber: 2)
+    }
+    try { if let v = self._attendance {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
     } }()
+    if !self.separatePorts.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.separatePorts, fieldNumber: 4)
+    }
+    if !self.routingDomain.isEmpty {
+      try visitor.visitSingularStringField(value: self.routingDomain, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageSiteDetails, rhs: MessageSiteDetails) -> Bool {
+    if lhs.authorities != rhs.authorities {return false}
+    if lhs.logins != rhs.logins {return false}
+    if lhs._attendance != rhs._attendance {return false}
+    if lhs.separatePorts != rhs.separatePorts {return false}
+    if lhs.routingDomain != rhs.routingDomain {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageChangeSite: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".ChangeSite"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}site\0\u{1}remove\0\u{1}rules\0\u{1}logins\0\u{1}attendance\0\u{3}closed_until_seconds\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.site) }()
+      case 2: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.change != nil {try decoder.handleConflictingOneOf()}
+          self.change = .remove(v)
+        }
+      }()
+      case 3: try {
+        var v: MessageSiteRules?
+        var hadOneofValue = false
+        if let current = self.change {
+          hadOneofValue = true
+          if case .rules(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.change = .rules(v)
+        }
+      }()
+      case 4: try {
+        var v: UInt32?
+        try decoder.decodeSingularUInt32Field(value: &v)
+        if let v = v {
+          if self.change != nil {try decoder.handleConflictingOneOf()}
+          self.change = .logins(v)
+        }
+      }()
+      case 5: try {
+        var v: MessageSiteAttendance?
+        var hadOneofValue = false
+        if let current = self.change {
+          hadOneofValue = true
+          if case .attendance(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.change = .attendance(v)
+        }
+      }()
+      case 6: try {
+        var v: UInt64?
+        try decoder.decodeSingularUInt64Field(value: &v)
+        if let v = v {
+          if self.change != nil {try decoder.handleConflictingOneOf()}
+          self.change = .closedUntilSeconds(v)
+        }
+      }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.site.isEmpty {
+      try visitor.visitSingularStringField(value: self.site, fieldNumber: 1)
+    }
+    switch self.change {
+    case .remove?: try {
+      guard case .remove(let v)? = self.change else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 2)
+    }()
+    case .rules?: try {
+      guard case .rules(let v)? = self.change else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+    }()
+    case .logins?: try {
+      guard case .logins(let v)? = self.change else { preconditionFailure() }
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 4)
+    }()
+    case .attendance?: try {
+      guard case .attendance(let v)? = self.change else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    }()
+    case .closedUntilSeconds?: try {
+      guard case .closedUntilSeconds(let v)? = self.change else { preconditionFailure() }
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 6)
+    }()
+    case nil: break
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageChangeSite, rhs: MessageChangeSite) -> Bool {
+    if lhs.site != rhs.site {return false}
+    if lhs.change != rhs.change {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageSite: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".Site"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}sdn\0\u{3}sdn_networks\0\u{1}details\0")
+
+  fileprivate class _StorageClass {
+    var _name: String = String()
+    var _sdn: MessageReportSDN? = nil
+    var _sdnNetworks: MessageChangeSDN? = nil
+    var _details: MessageSiteDetails? = nil
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _name = source._name
+      _sdn = source._sdn
+      _sdnNetworks = source._sdnNetworks
+      _details = source._details
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularStringField(value: &_storage._name) }()
+        case 2: try { try decoder.decodeSingularMessageField(value: &_storage._sdn) }()
+        case 3: try { try decoder.decodeSingularMessageField(value: &_storage._sdnNetworks) }()
+        case 4: try { try decoder.decodeSingularMessageField(value: &_storage._details) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if !_storage._name.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._name, fieldNumber: 1)
+      }
+      try { if let v = _storage._sdn {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+      } }()
+      try { if let v = _storage._sdnNetworks {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
+      } }()
+      try { if let v = _storage._details {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+      } }()
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageSite, rhs: MessageSite) -> Bool {
-    if lhs.name != rhs.name {return false}
-    if lhs._sdn != rhs._sdn {return false}
-    if lhs._sdnNetworks != rhs._sdnNetworks {return false}
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._name != rhs_storage._name {return false}
+        if _storage._sdn != rhs_storage._sdn {return false}
+        if _storage._sdnNetworks != rhs_storage._sdnNetworks {return false}
+        if _storage._details != rhs_storage._details {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -17957,7 +18699,7 @@ nonisolated extension MessageMappingOverride: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Settings"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}zones\0\u{1}mappings\0\u{3}reserved_names\0\u{3}withdraws_stopped\0\u{1}skipped\0\u{1}translations\0\u{3}reverse_networks\0\u{3}is_classless\0\u{3}name_servers\0\u{1}contact\0\u{1}times\0\u{3}grace_seconds\0\u{1}providers\0\u{1}brake\0\u{1}subnets\0\u{3}restricts_claims\0\u{3}added_networks\0\u{2}\u{d}catalog\0\u{2}\u{14}guests\0\u{4}V\u{2}ipam_servers\0\u{4}H\u{3}inherits_ipv4_names\0\u{3}uses_host_names\0\u{4}w\u{1}first_zone\0\u{4}M\u{6}classless_zones\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}zones\0\u{1}mappings\0\u{3}reserved_names\0\u{3}withdraws_stopped\0\u{1}skipped\0\u{1}translations\0\u{3}reverse_networks\0\u{3}is_classless\0\u{3}name_servers\0\u{1}contact\0\u{1}times\0\u{3}grace_seconds\0\u{1}providers\0\u{1}brake\0\u{1}subnets\0\u{3}restricts_claims\0\u{3}added_networks\0\u{2}\u{d}catalog\0\u{2}\u{14}guests\0\u{4}V\u{2}ipam_servers\0\u{4}H\u{3}inherits_ipv4_names\0\u{3}uses_host_names\0\u{4}w\u{1}first_zone\0\u{4}M\u{6}classless_zones\0\u{1}sites\0")
 
   fileprivate class _StorageClass {
     var _zones: [String] = []
@@ -17984,6 +18726,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
     var _addedNetworks: [MessageAddedNetwork] = []
     var _firstZone: String? = nil
     var _classlessZones: [MessageSettings.ClasslessZone] = []
+    var _sites: [MessageSiteRules] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -18018,6 +18761,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
       _addedNetworks = source._addedNetworks
       _firstZone = source._firstZone
       _classlessZones = source._classlessZones
+      _sites = source._sites
     }
   }
 
@@ -18060,6 +18804,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
         case 401: try { try decoder.decodeSingularBoolField(value: &_storage._usesHostNames) }()
         case 520: try { try decoder.decodeSingularStringField(value: &_storage._firstZone) }()
         case 917: try { try decoder.decodeRepeatedMessageField(value: &_storage._classlessZones) }()
+        case 918: try { try decoder.decodeRepeatedMessageField(value: &_storage._sites) }()
         default: break
         }
       }
@@ -18144,6 +18889,9 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
       if !_storage._classlessZones.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._classlessZones, fieldNumber: 917)
       }
+      if !_storage._sites.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._sites, fieldNumber: 918)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -18177,6 +18925,7 @@ nonisolated extension MessageSettings: SwiftProtobuf.Message, SwiftProtobuf._Mes
         if _storage._addedNetworks != rhs_storage._addedNetworks {return false}
         if _storage._firstZone != rhs_storage._firstZone {return false}
         if _storage._classlessZones != rhs_storage._classlessZones {return false}
+        if _storage._sites != rhs_storage._sites {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -18655,7 +19404,7 @@ nonisolated extension MessageSettings.ClasslessZone: SwiftProtobuf.Message, Swif
 
 nonisolated extension MessageAddedNetwork: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".AddedNetwork"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}network\0\u{1}domain\0\u{3}is_unnamed\0\u{3}is_amendment\0\u{3}replaced_prefix\0\u{1}probes\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}network\0\u{1}domain\0\u{3}is_unnamed\0\u{3}is_amendment\0\u{3}replaced_prefix\0\u{1}probes\0\u{4}~\u{d}is_shared\0")
 
   fileprivate class _StorageClass {
     var _network: MessageSettings.Subnet? = nil
@@ -18664,6 +19413,7 @@ nonisolated extension MessageAddedNetwork: SwiftProtobuf.Message, SwiftProtobuf.
     var _isAmendment: Bool = false
     var _replacedPrefix: String? = nil
     var _probes: Bool? = nil
+    var _isShared: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -18680,6 +19430,7 @@ nonisolated extension MessageAddedNetwork: SwiftProtobuf.Message, SwiftProtobuf.
       _isAmendment = source._isAmendment
       _replacedPrefix = source._replacedPrefix
       _probes = source._probes
+      _isShared = source._isShared
     }
   }
 
@@ -18704,6 +19455,7 @@ nonisolated extension MessageAddedNetwork: SwiftProtobuf.Message, SwiftProtobuf.
         case 4: try { try decoder.decodeSingularBoolField(value: &_storage._isAmendment) }()
         case 5: try { try decoder.decodeSingularStringField(value: &_storage._replacedPrefix) }()
         case 6: try { try decoder.decodeSingularBoolField(value: &_storage._probes) }()
+        case 900: try { try decoder.decodeSingularBoolField(value: &_storage._isShared) }()
         default: break
         }
       }
@@ -18734,6 +19486,9 @@ nonisolated extension MessageAddedNetwork: SwiftProtobuf.Message, SwiftProtobuf.
       try { if let v = _storage._probes {
         try visitor.visitSingularBoolField(value: v, fieldNumber: 6)
       } }()
+      if _storage._isShared != false {
+        try visitor.visitSingularBoolField(value: _storage._isShared, fieldNumber: 900)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -18749,6 +19504,7 @@ nonisolated extension MessageAddedNetwork: SwiftProtobuf.Message, SwiftProtobuf.
         if _storage._isAmendment != rhs_storage._isAmendment {return false}
         if _storage._replacedPrefix != rhs_storage._replacedPrefix {return false}
         if _storage._probes != rhs_storage._probes {return false}
+        if _storage._isShared != rhs_storage._isShared {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -19869,7 +20625,7 @@ nonisolated extension MessageRecordStage: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0\u{4}F\u{3}transfer_verdicts\0\u{4}d\u{1}removed_keys\0\u{3}awaited_providers\0\u{3}adoption_index\0\u{4}\u{8}home_site\0\u{4}2zone_lineages\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0\u{4}F\u{3}transfer_verdicts\0\u{4}d\u{1}removed_keys\0\u{3}awaited_providers\0\u{3}adoption_index\0\u{4}\u{8}home_site\0\u{3}home_details\0\u{3}first_site\0\u{3}former_authorities\0\u{3}closed_until_seconds\0\u{4}.zone_lineages\0")
 
   fileprivate class _StorageClass {
     var _index: UInt64 = 0
@@ -19905,6 +20661,10 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
     var _awaitedProviders: [String] = []
     var _adoptionIndex: UInt64 = 0
     var _homeSite: String = String()
+    var _homeDetails: MessageSiteDetails? = nil
+    var _firstSite: String? = nil
+    var _formerAuthorities: [String] = []
+    var _closedUntilSeconds: UInt64 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -19948,6 +20708,10 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       _awaitedProviders = source._awaitedProviders
       _adoptionIndex = source._adoptionIndex
       _homeSite = source._homeSite
+      _homeDetails = source._homeDetails
+      _firstSite = source._firstSite
+      _formerAuthorities = source._formerAuthorities
+      _closedUntilSeconds = source._closedUntilSeconds
     }
   }
 
@@ -19998,6 +20762,10 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         case 901: try { try decoder.decodeRepeatedStringField(value: &_storage._awaitedProviders) }()
         case 902: try { try decoder.decodeSingularUInt64Field(value: &_storage._adoptionIndex) }()
         case 910: try { try decoder.decodeSingularStringField(value: &_storage._homeSite) }()
+        case 911: try { try decoder.decodeSingularMessageField(value: &_storage._homeDetails) }()
+        case 912: try { try decoder.decodeSingularStringField(value: &_storage._firstSite) }()
+        case 913: try { try decoder.decodeRepeatedStringField(value: &_storage._formerAuthorities) }()
+        case 914: try { try decoder.decodeSingularUInt64Field(value: &_storage._closedUntilSeconds) }()
         case 960: try { try decoder.decodeRepeatedMessageField(value: &_storage._zoneLineages) }()
         default: break
         }
@@ -20107,6 +20875,18 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       if !_storage._homeSite.isEmpty {
         try visitor.visitSingularStringField(value: _storage._homeSite, fieldNumber: 910)
       }
+      try { if let v = _storage._homeDetails {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 911)
+      } }()
+      try { if let v = _storage._firstSite {
+        try visitor.visitSingularStringField(value: v, fieldNumber: 912)
+      } }()
+      if !_storage._formerAuthorities.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._formerAuthorities, fieldNumber: 913)
+      }
+      if _storage._closedUntilSeconds != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._closedUntilSeconds, fieldNumber: 914)
+      }
       if !_storage._zoneLineages.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._zoneLineages, fieldNumber: 960)
       }
@@ -20152,6 +20932,10 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         if _storage._awaitedProviders != rhs_storage._awaitedProviders {return false}
         if _storage._adoptionIndex != rhs_storage._adoptionIndex {return false}
         if _storage._homeSite != rhs_storage._homeSite {return false}
+        if _storage._homeDetails != rhs_storage._homeDetails {return false}
+        if _storage._firstSite != rhs_storage._firstSite {return false}
+        if _storage._formerAuthorities != rhs_storage._formerAuthorities {return false}
+        if _storage._closedUntilSeconds != rhs_storage._closedUntilSeconds {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -120,6 +120,8 @@ package struct Command: Hashable, Sendable {
         case keyed(UpdateKeyChange)
         /// Let the hosts of another Proxmox installation become members.
         case addSite(SiteAddition)
+        /// Change or remove a site.
+        case changeSite(SiteChange)
     }
 
     /// When it was proposed, in seconds since 1970.

@@ -71,7 +71,8 @@ extension ReplicatedState {
         case .stageBackup(let part): return (stage(part), [])
         case .restoreBackup(let number, let parts): return restoreBackup(number, parts: parts)
         case .adopt(let step): return apply(step)
-        case .addSite(let addition): return (apply(addition), [])
+        case .addSite(let addition): return apply(addition)
+        case .changeSite(let change): return apply(change)
         case .turnClockBack: return (.done, turnClockBack(to: command.timeSeconds))
         default:
             let outcome = performWithoutZoneRebuild(command, by: node)
@@ -129,7 +130,7 @@ extension ReplicatedState {
         case .configure, .settleSettings, .reportHosts, .advance, .raiseLevel,
             .releaseBrake(.zones), .importZone, .removeZone, .reverseZone, .publishZone,
             .unsignZone, .restoreState, .stageBackup, .restoreBackup, .turnClockBack,
-            .changeNetwork, .edit, .adopt, .addSite:
+            .changeNetwork, .edit, .adopt, .addSite, .changeSite:
             preconditionFailure("\(command.body) changes the zones' settings")
         }
         return .done
@@ -185,6 +186,9 @@ extension ReplicatedState {
         if adoptionIndex != nil, !command.body.isAllowedWhilePaused {
             return .levelUnsupported(.level(level))
         }
+        if sites.closedUntilSeconds > clockSeconds, command.body.storesOwnData {
+            return .unusableSite(.joiningAsSite)
+        }
         if case .raiseLevel(let level) = command.body { return refusal(ofLevel: level) }
         return nil
     }
@@ -204,7 +208,8 @@ extension Command.Body {
         switch self {
         case .advance, .recordWrites, .markPending, .raiseLevel, .publishZone, .keepSecret,
             .markGuestsPending,
-            .recordGuests, .keepMarks, .allocate(.end), .turnClockBack, .adopt(.finish):
+            .recordGuests, .keepMarks, .allocate(.end), .turnClockBack, .adopt(.finish),
+            .changeSite(.attendance):
             true
         case .found, .configure, .settleSettings, .reportGuests, .reportHosts, .reportGone,
             .approve, .releaseBrake, .pausePublishing, .reportSDN, .reportMember, .requestJoin,
@@ -214,7 +219,7 @@ extension Command.Body {
             .reportDevices, .reportResolver, .settleTransfers,
             .restoreState, .reportLinks, .forgetProvider, .provisionRecord, .reserveAddress,
             .freeAddress, .allocate, .stageBackup, .restoreBackup, .changeNetwork, .edit, .keyed,
-            .adopt(.request), .addSite:
+            .adopt(.request), .addSite, .changeSite:
             false
         }
     }

@@ -8,7 +8,7 @@ extension ProblemCode {
         agentStopped, nameServerDown, firewallBlocks, clockOff, memberCertificateEnded,
         zonesNotServed, noCluster,
         hostRemoved, hostRolledBack, logNotWritable, memberPortClosed, joinRefused, noQuorum,
-        voterDead,
+        homeUnreachable, twoHomes, voterDead,
         removedHostBack, hostSplitOff, twoClusters, hostTooOld, upgradeUnfinished,
         memberStalled, workFailing, sharedSettingsUnusable, settingsNotInForce, providersDiffer,
         memberCertificateEnding, settingsWaiting, joinWaiting,
@@ -32,7 +32,8 @@ extension ProblemCode {
         guestAddressDoubted, guestAddressRefused, guestAddressSilent, guestDHCPUnanswered,
         guestAddressReused, guestPrefixEnded, networkUnmapped, networkSplit, guestNoAgent,
         guestAgentNotRunning, guestLocked, guestNoAddress, guestNoUsableName, guestNameTaken,
-        guestAliasTaken, guestNameWithheld, memberSilent, leaderSilent, versionsDiffer, twoHosts,
+        guestAliasTaken, guestNameWithheld, memberSilent, siteAway, leaderSilent, versionsDiffer,
+        twoHosts,
         caEnding, recordsLeftBehind, restartNeeded, dnstapUnread, pageNarrowed, apiCaution,
         providerUnused, providerLacksPermission, providerNameShared, providerDomainUnlisted,
         entryMoved, entrySplit, recordOutsideZones, recordTargetMissing, recordMalformed,
@@ -109,6 +110,14 @@ extension ProblemCode {
         "no_quorum", .error, .cluster, title: "No quorum",
         "No majority of the voters answers.",
         remedies: "`pipamctl cluster members --stale` lists the members", see: "No majority")
+    package static let homeUnreachable = Self(
+        "home_unreachable", .error, .cluster, title: "Home cannot be reached",
+        "This site hears no leader at home. It answers DNS, and its changes wait.",
+        remedies: "start the hosts of home, and check the link to them on TCP port 8553")
+    package static let twoHomes = Self(
+        "two_homes", .error, .cluster, title: "Two sites are home",
+        "A site was recovered while its home was only out of reach, and both give out addresses.",
+        remedies: "run `pipam reset` on the hosts of the site whose changes are to be put aside")
     package static let voterDead = Self(
         "voter_dead", .error, .cluster, title: "Voter does not answer",
         "A voter has not answered for 30 seconds.",

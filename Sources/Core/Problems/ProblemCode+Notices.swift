@@ -118,6 +118,11 @@ extension ProblemCode {
         "member_silent", .notice, .cluster, title: "Member does not answer",
         "A member without a vote does not answer.",
         remedies: "start it", "if it is gone for good, run `pipamctl cluster remove NAME`")
+    package static let siteAway = Self(
+        "site_away", .notice, .cluster, title: "Site does not answer",
+        "No host of a site answers. Its guests keep their names and addresses.",
+        remedies: "if it is off on purpose, run `pipamctl problem mute site_away NAME`",
+        "if it is gone for good, run `pipamctl site remove NAME`")
     package static let leaderSilent = Self(
         "leader_silent", .notice, .cluster, title: "Leader does not answer",
         "The leader did not report its problems in time.",

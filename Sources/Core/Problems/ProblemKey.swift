@@ -103,7 +103,9 @@ extension ProblemCode {
     /// What the first word of the subject identifies in this code's `ProblemKey`s.
     package var keyHead: KeyHead {
         switch self {
-        case .noQuorum, .proxmoxNoQuorum, .statesDiffer, .settingsWaiting, .noDomain,
+        case .siteAway: .other
+        case .noQuorum, .homeUnreachable, .twoHomes, .proxmoxNoQuorum, .statesDiffer,
+            .settingsWaiting, .noDomain,
             .publishingPaused, .versionsDiffer, .twoHosts, .settingsNotInForce, .upgradeUnfinished:
             .cluster
         case .voterDead, .memberSilent, .leaderSilent, .leaderProblem, .proxmoxHostOffline,

@@ -104,7 +104,8 @@ package struct ProblemRegistry: Sendable {
         all.sort { $0.code.rank < $1.code.rank }
         // Reports fail for want of a quorum, and are tried again only some time after it is back.
         let cause =
-            all.first { $0.code == .noQuorum } ?? former.first { $0.code == .guestsNotRecorded }
+            all.first { [.noQuorum, .homeUnreachable].contains($0.code) }
+            ?? former.first { $0.code == .guestsNotRecorded }
         for place in all.indices {
             let code = all[place].code
             if code.keyHead == .ownHost { all[place].host = host }

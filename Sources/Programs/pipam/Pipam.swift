@@ -21,7 +21,8 @@ struct Pipam: AsyncParsableCommand {
         version: PipamVersion.text,
         subcommands: [
             Run.self, Output.self, Reconcile.self, Clean.self, Health.self, CheckConfig.self,
-            Enroll.self, Reset.self, Web.self, Setup.self, TryProvider.self, WriteTags.self,
+            Enroll.self, Reset.self, Web.self, Setup.self, TryProvider.self, SwitchCluster.self,
+            WriteTags.self,
             Version.self,
         ])
 

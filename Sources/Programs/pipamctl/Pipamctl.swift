@@ -36,7 +36,8 @@ struct Pipamctl: AsyncParsableCommand {
             CommandGroup(
                 name: "Setup",
                 subcommands: [
-                    Setup.self, Resolver.self, Notify.self, Zone.self, Keys.self, Backup.self,
+                    Setup.self, Resolver.self, Sites.self, Notify.self, Zone.self, Keys.self,
+                    Backup.self,
                     Restore.self,
                 ]),
             CommandGroup(

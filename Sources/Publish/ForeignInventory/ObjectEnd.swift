@@ -31,6 +31,8 @@ extension IPAMPlanRequest {
         case .bringIntoStep:
             guard let guest, guests[guest] == nil else { return .gone }
             if unsettled.contains(guest.vmid) { return nil }
+            // The guests of a site that was removed may well go on running.
+            guard sites.contains(guest.site) else { return .leftOut }
             return leftOut.contains(guest) ? .leftOut : .gone
         }
     }

@@ -20,6 +20,8 @@ package actor NetBoxProvider: IPAMProvider {
     private let client: NetBoxClient
     /// The clusters, VRFs, tags, prefixes and VLANs, cached from the last full read.
     private var context: NetBoxContext?
+    /// The sites whose clusters `context` was read for.
+    private var contextSites: [SiteID] = []
     /// Kinds of objects that the token's user may not view, and that pipam does without.
     private var hidden: Set<NetBoxModel> = []
     /// How many objects go into a request: fewer for a while after the server did not keep up.
@@ -110,16 +112,19 @@ package actor NetBoxProvider: IPAMProvider {
     /// Reads the rows that a request needs: only those of its guests if possible, otherwise all.
     private func view(_ request: IPAMPlanRequest) async throws(ProviderError) -> NetBoxView {
         let reader = NetBoxReader(client: client)
-        if let only = request.only, only.count <= Self.fewGuests, let context {
-            let marks = Set(only.map { GuestMark($0, of: settings.cluster) })
+        let sites = request.sites.map(request.marked)
+        if let only = request.only, only.count <= Self.fewGuests, let context, sites == contextSites
+        {
+            let marks = Set(only.map { request.mark(of: $0, in: settings.cluster) })
             let guests = only.compactMap { request.guests[$0] }.reduce(into: [:]) {
-                $0[GuestMark($1.id, of: settings.cluster)] = $1
+                $0[request.mark(of: $1.id, in: settings.cluster)] = $1
             }
             var view = try await reader.part(context, marks: marks, guests: guests)
             if suffices(view, for: marks, Set(guests.keys)) {
                 // The VLAN that a NIC moves to may be newer than the context.
                 if view.lacksVLANs(of: guests) {
-                    try await reader.readVLANs(&view.context, for: context.place(of: settings))
+                    let own = sites.compactMap { context.place(of: settings.at($0)) }
+                    try await reader.readVLANs(&view.context, for: own)
                     self.context = view.context
                 }
                 return view
@@ -128,9 +133,10 @@ package actor NetBoxProvider: IPAMProvider {
         let needsVLANs = request.guests.values.contains { guest in
             guest.interfaces.contains { $0.vlan != nil }
         }
-        let context = try await reader.context(for: settings, needsVLANs: needsVLANs)
+        let context = try await reader.context(for: settings, sites: sites, needsVLANs: needsVLANs)
         self.context = context
-        if context.devices == nil || !hidden.isEmpty { hidden = try await hiddenModels() }
+        contextSites = sites
+        if !context.mayViewDevices || !hidden.isEmpty { hidden = try await hiddenModels() }
         return try await reader.everything(context)
     }
 

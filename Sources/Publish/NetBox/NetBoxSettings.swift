@@ -41,6 +41,25 @@ package struct NetBoxSettings: Equatable, Sendable {
         self.clusterName = clusterName
     }
 
+    /// The site whose cluster at NetBox is meant, as marks name it.
+    private(set) var site = SiteID.lone
+
+    /// The settings for the VMs of one site, as marks name it.
+    func at(_ site: SiteID) -> NetBoxSettings {
+        var settings = self
+        settings.site = site
+        return settings
+    }
+
+    /// The name of that site's cluster. Another site than the first gets one with its own name.
+    var siteClusterName: String {
+        guard site != .lone else { return clusterName }
+        return clusterName.lowercased() == site.name ? "\(site) (site)" : site.name
+    }
+
+    /// The mark of that cluster.
+    var clusterMark: GuestMark { GuestMark(cluster, at: site) }
+
     /// Returns the row with a mark of the `interim` cluster id rewritten to name `cluster`.
     func assumingOurs(_ row: NetBoxRow) -> NetBoxRow {
         var row = row

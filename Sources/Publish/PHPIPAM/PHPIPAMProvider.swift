@@ -88,12 +88,12 @@ package actor PHPIPAMProvider: IPAMProvider {
         let networks = try await reader.networks(needsVRFs: needsVRFs)
         var listing = try await reader.everything(networks, needing: settings.sections)
         if !listing.gaps.isEmpty {
-            addPlaces(of: request.guests.values)
+            addPlaces(of: request.guests.values, in: request)
             let known = request.claims.addresses.union(places.values.joined())
             try await reader.fill(&listing, with: known, networks)
         }
         places = [:]
-        addPlaces(of: request.guests.values)
+        addPlaces(of: request.guests.values, in: request)
         for row in listing.rows {
             if let mark = row.guestMark(settings) { places[mark, default: []].insert(row.address) }
         }
@@ -105,9 +105,9 @@ package actor PHPIPAMProvider: IPAMProvider {
         of ids: Set<GuestID>, in request: IPAMPlanRequest, _ networks: PHPIPAMNetworks
     ) async throws(ProviderError) -> [PHPIPAMRow] {
         let guests = ids.compactMap { request.guests[$0] }
-        addPlaces(of: guests)
+        addPlaces(of: guests, in: request)
         guard let ours = try await reader.marked(by: settings.cluster, networks) else {
-            let known = ids.flatMap { places[GuestMark($0, of: settings.cluster)] ?? [] }
+            let known = ids.flatMap { places[request.mark(of: $0, in: settings.cluster)] ?? [] }
             return try await reader.rows(of: Set(known), networks)
         }
         let missing = Set(guests.flatMap(\.ipAddresses)).subtracting(ours.map(\.address))
@@ -115,9 +115,9 @@ package actor PHPIPAMProvider: IPAMProvider {
     }
 
     /// Adds the guests' current IP addresses to `places`.
-    private func addPlaces(of guests: some Sequence<IPAMGuest>) {
+    private func addPlaces(of guests: some Sequence<IPAMGuest>, in request: IPAMPlanRequest) {
         for guest in guests {
-            places[GuestMark(guest.id, of: settings.cluster), default: []]
+            places[request.mark(of: guest.id, in: settings.cluster), default: []]
                 .formUnion(guest.ipAddresses)
         }
     }

@@ -41,7 +41,7 @@ extension RemoteCaller {
     /// The caller of an operation; `nil` if `pipam web` asks for itself. Throws if the operation is
     /// not for that caller.
     static func admit(
-        _ request: ServedRequest, to endpoint: ControlEndpoint
+        _ request: ServedRequest, to endpoint: ControlEndpoint, within limit: LoginLimit?
     ) throws(ControlError) -> RemoteCaller? {
         let headers = RemoteUser.headers
         let name = request.header(headers.name).flatMap { URLText.decoded($0) }
@@ -50,15 +50,20 @@ extension RemoteCaller {
                 "\(endpoint.path) can only be used on a host", remedy: "run pipamctl there")
         }
         guard let name else { return nil }
-        let user = RemoteUser(
+        let login = RemoteUser(
             name, right: request.header(headers.right).flatMap(RemoteUser.Right.init) ?? .nothing,
             hasToken: request.header(headers.token) == "true",
             granted: request.header(headers.granted)?.split(separator: " ").map(String.init) ?? [])
+        let user = limit?.applied(to: login) ?? login
         if endpoint.remote == .claiming, user.hasToken { return RemoteCaller(user) }
         let isChange = endpoint.kind == .action
-        guard user.right == .change || user.right == .look && !isChange else {
+        let suffices = { (right: RemoteUser.Right) in
+            right == .change || right == .look && !isChange
+        }
+        guard suffices(user.right) else {
+            if let limit, suffices(login.right) { throw limit.refusal(isChange: isChange) }
             let missing =
-                user.right == .look ? "Sys.Modify on /" : "Sys.Audit on / or VM.Audit on /vms"
+                login.right == .look ? "Sys.Modify on /" : "Sys.Audit on / or VM.Audit on /vms"
             throw .notPermitted(
                 "\(user.hasToken ? "the token of " : "")\(name) lacks \(missing)",
                 remedy:

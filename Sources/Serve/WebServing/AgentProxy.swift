@@ -42,12 +42,13 @@ struct AgentProxy: Sendable {
         }
     }
 
-    /// The guests that the page would show, except for destroyed ones; `nil` if the agent does not
+    /// The guests of this host's site, except for destroyed ones; `nil` if the agent does not
     /// answer, or has not loaded its state.
     func guests() async -> [UInt32]? {
         struct Listing: Decodable {
             struct Guest: Decodable {
                 let vmid: UInt32
+                let site: String?
                 let isGone: Bool
             }
             let guests: [Guest]
@@ -59,8 +60,18 @@ struct AgentProxy: Sendable {
                 .get(),
             answer.isSuccess
         else { return nil }
-        return (try? JSONText.decode(Listing.self, from: answer.body))?.guests
-            .filter { !$0.isGone }.map(\.vmid)
+        guard var guests = (try? JSONText.decode(Listing.self, from: answer.body))?.guests else {
+            return nil
+        }
+        if guests.contains(where: { $0.site != nil }) {
+            guard
+                let sites = try? await send(SiteAPI.list.endpoint.path, body: nil, for: server)
+                    .get(),
+                let own = (try? JSONText.decode(SiteListAnswer.self, from: sites.body))?.own
+            else { return nil }
+            guests.removeAll { $0.site != own.name }
+        }
+        return guests.filter { !$0.isGone }.map(\.vmid)
     }
 
     /// Follows the events. The stream ends after a minute, so that the login is checked again.

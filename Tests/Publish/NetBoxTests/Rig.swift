@@ -28,6 +28,8 @@ struct Rig {
     var guests: [GuestID: IPAMGuest] = [:]
     var leftOut: Set<GuestID> = []
     var unsettled: Set<UInt32> = []
+    /// The sites, beginning with the first one.
+    var sites = [SiteID.lone]
     /// The cluster of the guests; after a restore, marks name another one.
     private var cluster: ClusterID
 
@@ -125,6 +127,8 @@ struct Rig {
     ) async throws -> IPAMPlan<[NetBoxOperation]> {
         var request = IPAMPlanRequest(purpose, guests: guests, only: only.map { Set($0.map(id)) })
         request.leftOut = leftOut
+        request.sites = sites.sorted()
+        request.firstSite = sites[0]
         request.unsettled = Set(unsettled.map { VMID($0, at: .lone) })
         return try await provider.plan(request)
     }

@@ -6,7 +6,9 @@ extension FakeService {
     package func forwardToLeader<Answer>(_ call: ControlCall<Answer>) -> [UInt8]? { nil }
 
     /// Every operation, bound to its method.
-    package var router: Router { Router(dataRoutes + agentRoutes, events: events, host: self) }
+    package var router: Router {
+        Router(dataRoutes + agentRoutes + siteRoutes, events: events, host: self)
+    }
 
     private var dataRoutes: [Route] {
         [

@@ -31,7 +31,7 @@ extension TagChoice {
             return
         }
         let objection =
-            state.settings.naming.filter.objection(to: guest)?.description
+            state.settings.naming.objection(to: guest)?.description
             ?? filter.objection(to: guest).map { "\($0) in [address_tags]" }
         guard objection == nil, entry.hiding == nil, let shown = state.ipamGuest(guest.id) else {
             let choice = entry.hiding == nil ? "its notes say ignore" : "you have hidden it"

@@ -16,6 +16,7 @@ package struct ClusterFacts: Sendable {
     package let members: [NodeID: Member]
     /// Proxmox's hosts.
     package let hosts: Set<HostID>
+    package let sites: SiteTable
     package let pendingJoins: [PendingJoin]
     /// A change of settings that waits for the operator's approval.
     package let heldSettings: PendingSettings?
@@ -27,6 +28,7 @@ package struct ClusterFacts: Sendable {
         isPaused = state.isPaused
         list = state.memberList
         members = state.members
+        sites = state.sites
         hosts = Set(state.hosts.map(\.id))
         pendingJoins = state.pendingJoins.values.sorted { $0.request.node < $1.request.node }
         heldSettings = state.pendingSettings
@@ -51,8 +53,10 @@ package struct ClusterFacts: Sendable {
     }
 
     /// The members that a person may mean by a name, an id, or the beginning of an id.
-    package func members(called text: String) -> [Member] {
-        let named = list.filter { $0.name == text }
+    ///
+    /// - Parameter site: the one that a name without a site means.
+    package func members(called text: String, at site: SiteID = .lone) -> [Member] {
+        let named = list.filter { $0.host == HostID(text, usual: site) }
         guard named.isEmpty else { return named }
         guard text.utf8.count >= 4 else { return [] }
         return list.filter { $0.node.description.hasPrefix(text.lowercased()) }

@@ -2,7 +2,8 @@ package import ClusterState
 import ConfigurationFiles
 import Consensus
 package import Control
-import ControlServing
+package import ControlServing
+import Inventory
 import Problems
 package import StateStorage
 
@@ -59,6 +60,22 @@ package struct Peers: ControlHost {
 
     /// Waits until this host has applied all that the cluster has committed.
     package func catchUp() async throws(ControlError) { try await store.catchUp() }
+
+    /// What applies to the users of this host's Proxmox; `nil` while there is one site.
+    package func loginLimit() async -> LoginLimit? {
+        let sites = await store.read(\.sites)
+        let site = store.site
+        // A host that is still catching up takes itself for one of home's.
+        let isUnknown = site == sites.home && cluster?.isAwayFromHome == true
+        guard site != .lone || isUnknown else { return nil }
+        let right: RemoteUser.Right =
+            switch isUnknown ? .nothing : site == sites.home ? .change : sites[site].logins {
+            case .nothing: .nothing
+            case .look: .look
+            case .change: .change
+            }
+        return LoginLimit(right, at: site, isFirst: site == sites.first)
+    }
 
     /// The leader's answer to a call; `nil` if this host is to answer it.
     package func forwardToLeader<Answer>(_ call: ControlCall<Answer>) async throws(ControlError)

@@ -18,8 +18,9 @@ struct JoinHandler: Sendable {
 
     /// Decides about one request. Call it only on the leader.
     func answer(_ candidate: JoinCandidate) async -> JoinReply {
-        // A certificate of this cluster's CA is one of home, where the leader is.
-        guard let request = candidate.request(at: stateStore.site) else {
+        // A member of 0.8.0 names no site, and is at home, where the leader is.
+        let site = candidate.site.flatMap { SiteID($0) } ?? stateStore.site
+        guard let request = candidate.request(at: site) else {
             return JoinReply(state: .refused, reason: "the request to join is invalid")
         }
         if let member = await stateStore.read({ $0.members[request.node] }) {
@@ -42,8 +43,8 @@ struct JoinHandler: Sendable {
                 state: .refused,
                 reason: "its Proxmox host \(foreignHost.prefix(63)) belongs to another Proxmox "
                     + "installation than this cluster, so guests with the same VMID would be "
-                    + "confused; give each installation its own pipam cluster and domain: "
-                    + "run pipam reset --alone on this host")
+                    + "confused; run pipam reset --alone on this host, and let it join as a "
+                    + "site: see pipamctl site invite --help")
         }
         // The level is not known before the cluster is founded.
         guard let level = await stateStore.read({ $0.cluster == nil ? nil : $0.level }) else {
@@ -65,6 +66,7 @@ struct JoinHandler: Sendable {
         guard request.level >= max(level, Level.v080) else {
             return .tooOld(version: request.version)
         }
+        guard request.host.site == stateStore.site else { return nil }
         // Not the other way round: just after `pvecm add`, the leader's list may lack the host.
         return place?.lacks(await runtime.split.ownPlace()) == true ? .splitOff : nil
     }

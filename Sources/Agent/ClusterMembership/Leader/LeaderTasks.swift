@@ -57,6 +57,7 @@ struct LeaderTasks: Sendable {
                 try await raiseLevel(under: term)
                 try await offerState(under: term)
                 guard await !stateStore.read(\.isPaused) else { continue }
+                try await takeAttendance(silences, under: term)
                 try await turnClockBack(&aheadSince, under: term)
                 try await proposeTime(under: term)
                 try await updateNameServers(under: term)
@@ -159,6 +160,29 @@ struct LeaderTasks: Sendable {
             atSeconds: WallClock.nowSeconds(), underTerm: term)
     }
 
+    /// Records which members of the other sites answer, and who reports for each site.
+    private func takeAttendance(_ silences: Silences, under term: UInt64)
+        async throws(StateStoreError)
+    {
+        let now = WallClock.nowSeconds()
+        let silent = silences.durations(at: .now)
+        let changes = await stateStore.read { state in
+            state.sites.others.sorted().compactMap { site -> Command.Body? in
+                let seats = state.members(at: site).filter {
+                    $0.kind == .full && $0.successor == nil
+                }.map {
+                    SiteAttendance.Seat(
+                        $0.node, on: $0.host.name,
+                        silentSeconds: silent[$0.replica].map { UInt64($0.components.seconds) })
+                }
+                let known = state.sites[site].attendance
+                let new = known.updated(by: seats, atSeconds: now)
+                return new == known ? nil : .changeSite(.attendance(site, new))
+            }
+        }
+        try await stateStore.propose(changes, atSeconds: now, underTerm: term)
+    }
+
     /// Carries out one step of the `MembershipPlan`. Returns whether every member votes and
     /// answers, with no change under way.
     private func keepMembers(_ silences: inout Silences) async throws(ConsensusError) -> Bool {
@@ -181,8 +205,13 @@ struct LeaderTasks: Sendable {
                 successor: member.successor.flatMap { members[$0]?.replica },
                 joinedAtSeconds: member.joinedAtSeconds)
         }
+        // A replaced member of another site has no vote to wait for.
+        let replaced = members.values.filter {
+            $0.host.site != stateStore.site && $0.successor != nil
+        }
         let step = MembershipPlan.next(
-            seats, foreign: foreign, leader: status.id.number, wanted: voters)
+            seats, foreign: foreign + replaced.map(\.replica).sorted(), leader: status.id.number,
+            wanted: voters)
         let behind = lagging(status).filter { silent[$0.key] ?? .zero < Self.passingSilence }
         let open = OpenMemberWork(members: members, step: step, lagging: behind)
         stateStore.failures.set(open.problems, of: .changingMembers)

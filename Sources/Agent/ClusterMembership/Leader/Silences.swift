@@ -7,6 +7,11 @@ struct Silences: Sendable {
     mutating func record(_ silent: [UInt64], at now: ContinuousClock.Instant) -> [UInt64: Duration]
     {
         since = Dictionary(silent.map { ($0, since[$0] ?? now) }) { first, _ in first }
-        return since.mapValues { now - $0 }
+        return durations(at: now)
+    }
+
+    /// For how long each silent member has been so.
+    func durations(at now: ContinuousClock.Instant) -> [UInt64: Duration] {
+        since.mapValues { now - $0 }
     }
 }

@@ -7,7 +7,8 @@ package struct WatchAssignment: Hashable, Sendable {
     package let scope: CollectionScope
     /// Silent members whose guests this node reads too.
     package let covered: [String]
-    /// This node leads, and also reports what concerns the whole cluster.
+    /// This node leads, or is the reporter of another site than home. It also reports what concerns
+    /// its whole site.
     package let isLeader: Bool
     /// On the leader, the members that read their own guests and get notices of changes in the
     /// list, sorted. Empty on others.

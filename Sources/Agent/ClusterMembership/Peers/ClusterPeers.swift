@@ -1,6 +1,7 @@
 import ClusterState
 import ConfigurationFiles
 import Consensus
+import Control
 import Logging
 import NodeEnrolment
 import PeerConnections
@@ -54,16 +55,10 @@ struct ClusterPeers: PeerHandler {
                 octets, from: await enrolmentCaller(caller),
                 nowSeconds: Int64(clamping: await stateStore.plausibleSeconds()))
             return answer.octets
-        case (.join(let candidate), .certified(let identity)):
-            guard MemberURI(identity)?.node.description == candidate.node else { return [] }
-            return PeerJSON.encode(await answer(candidate, mayAskLeader: true))
-        case (.join(let candidate), .member(let replica, let identity)):
-            // A member asks for itself, or passes on another node's request.
-            let isItself = MemberURI(identity)?.node.description == candidate.node
-            if isItself, await stateStore.lead.leader == nil {
-                await runtime.reach(replica, at: candidate.addresses)
-            }
-            return PeerJSON.encode(await answer(candidate, mayAskLeader: isItself))
+        case (.site(let octets), .anonymous): return await handlers.answerSite(octets)
+        case (.knock, _): return [1]
+        case (.join(let candidate), _): return await answer(candidate, from: caller)
+        case (.claim(let octets), .member): return await handlers.answerClaim(octets)
         case (.control(let octets), .member):
             return await handlers.answerForwarded(octets)
         case (.mail(let octets), .member): return await handlers.answerMail(octets)
@@ -84,8 +79,8 @@ struct ClusterPeers: PeerHandler {
             return [1]
         case (.providers, .member):
             return PeerJSON.encode(handlers.providers())
-        case (.introduction(let contacts), .certified(let identity)):
-            await runtime.record(contacts, from: identity)
+        case (.introduction(let contacts), .certified(let identity, let site)):
+            await runtime.record(contacts, from: identity, at: site)
             return [1]
         case (.introduction(let contacts), .member(let replica, let identity)):
             if let sender = contacts.first(where: { $0.identity == identity }) {
@@ -99,9 +94,12 @@ struct ClusterPeers: PeerHandler {
             await handlers.adoptRestore()
             return [1]
         case (.membership(let peerRequest), .member(_, let identity)),
-            (.membership(let peerRequest), .certified(let identity)):
+            (.membership(let peerRequest), .certified(let identity, _)):
             return await answer(peerRequest, of: identity)
-        case (_, .anonymous), (_, .certified): return []
+        case (.membership, .removed):
+            return PeerJSON.encode(
+                MembershipReport(name: runtime.nodeName, hasRemovedReceiver: true))
+        case (_, .anonymous), (_, .certified), (_, .removed), (.site, .member): return []
         }
     }
 
@@ -117,6 +115,27 @@ struct ClusterPeers: PeerHandler {
             let member = await stateStore.read({ $0.members[node] })
         else { return .unauthenticated }
         return .member(node, member.kind == .witness ? .witness : .full)
+    }
+
+    private func answer(_ candidate: JoinCandidate, from caller: PeerCaller) async -> [UInt8] {
+        var candidate = candidate
+        switch caller {
+        case .certified(let identity, let site):
+            guard MemberURI(identity)?.node.description == candidate.node else { return [] }
+            candidate.site = site ?? stateStore.site.key
+            return PeerJSON.encode(await answer(candidate, mayAskLeader: true))
+        case .member(let replica, let identity):
+            // A member asks for itself, or passes on another node's request.
+            let isItself = MemberURI(identity)?.node.description == candidate.node
+            if isItself, await stateStore.lead.leader == nil {
+                await runtime.reach(replica, at: candidate.addresses)
+            }
+            return PeerJSON.encode(await answer(candidate, mayAskLeader: isItself))
+        case .removed:
+            let reason = "its site was removed; run pipamctl site leave there"
+            return PeerJSON.encode(JoinReply(state: .refused, reason: reason))
+        case .anonymous: return []
+        }
     }
 
     private func answer(_ candidate: JoinCandidate, mayAskLeader: Bool) async -> JoinReply {

@@ -27,10 +27,12 @@ struct PeerIntroductions: Sendable {
         let former: Set<NodeID>
         /// The nodes that root has enrolled; `nil` unless the hosts share a directory.
         let enrolled: Set<NodeID>?
+        /// The name of this node's site. The hosts of others are not enrolled here.
+        var site: String?
 
         /// This node knows of no reason to refuse the member.
-        func allows(_ node: NodeID) -> Bool {
-            !former.contains(node) && enrolled?.contains(node) != false
+        func allows(_ node: NodeID, at other: String?) -> Bool {
+            !former.contains(node) && (enrolled?.contains(node) != false || (other ?? site) != site)
         }
     }
 
@@ -46,7 +48,8 @@ struct PeerIntroductions: Sendable {
         guard !knowledge.hasLeader, knowledge.members.contains(knowledge.own.node),
             contacts.count <= Self.maximumCount,
             let caller = MemberURI(identity), caller.cluster == knowledge.cluster,
-            !knowledge.members.contains(caller.node), knowledge.allows(caller.node)
+            !knowledge.members.contains(caller.node),
+            knowledge.allows(caller.node, at: contacts.first { $0.identity == identity }?.site)
         else { return false }
         var reported: [NodeID: Peer] = [:]
         for contact in contacts {
@@ -59,8 +62,8 @@ struct PeerIntroductions: Sendable {
         guard reported[caller.node] != nil,
             reported[knowledge.own.node]?.replica.number == knowledge.own.replica
         else { return false }
-        let new = reported.filter { node, _ in
-            !knowledge.members.contains(node) && knowledge.allows(node)
+        let new = reported.filter { node, peer in
+            !knowledge.members.contains(node) && knowledge.allows(node, at: peer.site)
         }
         let isChanged = new.contains { peers[$0.key] != $0.value }
         peers = new

@@ -1,4 +1,5 @@
 import ClusterState
+import Control
 import ControlServing
 import FoundationEssentials
 import Inventory
@@ -38,6 +39,12 @@ package enum PeerRequest: Hashable, Sendable {
     /// Asks for the digest of a node's state at an index. The answer has no octets if the node is
     /// past it, or does not get there within `indexTimeout`.
     case stateDigestAt(UInt64)
+    /// Another installation asks to become a site.
+    case site([UInt8])
+    /// Asks for nothing but an answer, to find out whether this port can be reached.
+    case knock
+    /// A claim that home makes for another site, since only home can ask the IPAM servers.
+    case claim([UInt8])
 
     /// How long a node waits for the index of `stateDigestAt`.
     package static let indexTimeout = Duration.seconds(3)
@@ -59,6 +66,9 @@ package enum PeerRequest: Hashable, Sendable {
         case .place(let place): [13] + PeerJSON.encode(place)
         case .restored: [14]
         case .stateDigestAt(let index): [15] + PeerJSON.encode(index)
+        case .site(let octets): [16] + octets
+        case .knock: [17]
+        case .claim(let octets): [18] + octets
         }
     }
 
@@ -83,6 +93,9 @@ package enum PeerRequest: Hashable, Sendable {
             case 13: PeerJSON.decode(ProxmoxPlace.self, rest).map(Self.place)
             case 14 where rest.isEmpty: .restored
             case 15: PeerJSON.decode(UInt64.self, rest).map(Self.stateDigestAt)
+            case 16: .site(rest)
+            case 17 where rest.isEmpty: .knock
+            case 18: .claim(rest)
             default: nil
             }
         guard let request else { return nil }
@@ -114,6 +127,8 @@ package struct JoinCandidate: Codable, Hashable, Sendable {
     var place: ProxmoxPlace?
     /// The member that its host was before `pipam reset`.
     var predecessor: NodeID?
+    /// The site whose CA has issued its certificate. The member that it has asked fills that in.
+    var site: String?
 
     /// The request in the replicated state's form; `nil` if a field is invalid.
     func request(at site: SiteID) -> ClusterState.JoinRequest? {
@@ -150,6 +165,8 @@ package struct JoinReply: Codable, Hashable, Sendable {
         var identity: String
         /// Its addresses, each `host:port`.
         var addresses: [String]
+        /// The name of its site; `nil` if that has none.
+        var site: String?
     }
 
     package var state: State
@@ -172,7 +189,7 @@ package struct JoinReply: Codable, Hashable, Sendable {
             Contact(
                 replica: member.replica,
                 identity: MemberURI(cluster: cluster, node: member.node).text,
-                addresses: member.addresses)
+                addresses: member.addresses, site: member.host.site.key)
         }
     }
 }

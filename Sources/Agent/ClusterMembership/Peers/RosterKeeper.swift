@@ -17,17 +17,24 @@ final class RosterKeeper: Sendable {
     private let roster: Mutex<MemberRoster>
     private let found: MemberRoster?
     private let dataDirectory: String
+    /// The other sites as of the last `pipam enroll`.
+    private let enrolledSites: KnownSites?
     /// Sent when the roster or the state's members have changed.
     let changed = Signal()
 
     init(dataDirectory: String) throws(OperationError) {
-        let found = MemberRoster.read(in: try DataDirectory.open(dataDirectory))
+        let data = try DataDirectory.open(dataDirectory)
+        let found = MemberRoster.read(in: data)
+        enrolledSites = KnownSites.known(in: data)
         roster = Mutex(found ?? MemberRoster())
         self.found = found
         self.dataDirectory = dataDirectory
     }
 
     var current: MemberRoster { roster.withLock { $0 } }
+
+    /// The other sites; `nil` if there has never been one.
+    var sites: KnownSites? { current.sites ?? enrolledSites }
 
     /// Changes the roster, without waiting for the disk.
     func update<Value: Sendable>(_ change: (inout MemberRoster) -> Value) -> Value {
@@ -53,10 +60,14 @@ final class RosterKeeper: Sendable {
 
     /// Follows the state's members and writes each change, until the task is cancelled. Call it
     /// once the state is restored.
-    func run(following stateStore: StateStore, logger: Logger) async {
+    ///
+    /// - Parameter sitesChanged: called when `sites` has changed.
+    func run(
+        following stateStore: StateStore, as node: NodeID, logger: Logger, sitesChanged: () -> Void
+    ) async {
         var written = found
         while true {
-            await follow(stateStore)
+            if await follow(stateStore, as: node) { sitesChanged() }
             let roster = current
             do throws(OperationError) {
                 if roster != written { try roster.write(in: DataDirectory.open(dataDirectory)) }
@@ -73,17 +84,31 @@ final class RosterKeeper: Sendable {
         }
     }
 
-    private func follow(_ stateStore: StateStore) async {
-        let (members, former) = await stateStore.read { ($0.memberList, $0.formerMembers) }
-        guard !members.isEmpty else { return }
-        roster.withLock { roster in
-            roster.members = members.map {
-                .init(
-                    node: $0.node, name: $0.host.name, addresses: $0.addresses, isVoter: $0.isVoter,
-                    isWitness: $0.kind == .witness)
+    /// Returns whether the other sites have changed.
+    private func follow(_ stateStore: StateStore, as node: NodeID) async -> Bool {
+        let (members, former, sites) = await stateStore.read { state in
+            (
+                state.members(at: state.site(of: node)), state.formerMembers,
+                KnownSites(state, of: node)
+            )
+        }
+        // While a host of another site catches up, its state is that of home before it came.
+        guard !members.isEmpty, sites != nil || self.sites?.isHome != false else { return false }
+        let known = self.sites
+        let new = sites.flatMap { sites -> KnownSites? in
+            guard known != nil || !sites.others.isEmpty || !sites.removedAuthorities.isEmpty else {
+                return nil
             }
+            var sites = sites.keepingMembers(of: known)
+            sites.sinceSeconds = max(sites.sinceSeconds, known?.sinceSeconds ?? 0)
+            return sites.supersedes(known) ? sites : nil
+        }
+        roster.withLock { roster in
+            roster.members = members.map { MemberRoster.Entry($0, named: $0.host.name) }
             roster.former = former
             roster.apart.removeAll(where: former.contains)
+            roster.sites = new ?? roster.sites
         }
+        return new != nil
     }
 }

@@ -1,4 +1,5 @@
 import ClusterState
+import Inventory
 import NodeEnrolment
 
 /// What two nodes send each other to find out whether one of them was removed. Request and answer
@@ -45,6 +46,9 @@ package struct MembershipReport: Codable, Hashable, Sendable {
         var terms: TermHistory?
         /// The starts that the sender knows of itself; `nil` from a node before 0.9.0.
         var starts: StartHistory?
+        /// The sender's site, and the one that it takes for home; `nil` while it has only one.
+        var site: String?
+        var home: String?
     }
 }
 
@@ -60,6 +64,19 @@ struct MembershipKnowledge: Sendable {
     var latestStarts: [NodeID: UInt64] = [:]
     /// This node knows that it is an old copy.
     var isOldCopy = false
+    /// This node's site, and the one that it takes for home.
+    var site = SiteID.lone
+    var home = SiteID.lone
+
+    /// The other home that a report from another site shows; `nil` if it shows none. A site that
+    /// was recovered during an outage of the link must not end a home that is alive, so nothing
+    /// else in such a report counts.
+    func otherHome(in report: MembershipReport) -> String? {
+        guard let theirs = report.standing?.home, home != .lone, theirs != home.name,
+            report.standing?.site != site.name
+        else { return nil }
+        return SiteID(theirs)?.name
+    }
 
     /// Whether a report shows that its sender is an old copy.
     func isOldCopy(_ sender: NodeID, by report: MembershipReport) -> Bool {

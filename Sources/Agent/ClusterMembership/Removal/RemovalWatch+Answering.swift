@@ -1,6 +1,8 @@
 import ClusterState
 import ConfigurationFiles
 import Consensus
+import Control
+import Inventory
 import NodeEnrolment
 import PeerConnections
 import StateStorage
@@ -12,6 +14,9 @@ extension RemovalWatch {
     func answer(_ request: MembershipReport, of node: NodeID) async -> MembershipReport {
         guard request.isProbe != true else { return await report(for: node) }
         await apply(request, of: node)
+        guard await knowledge().otherHome(in: request) == nil else {
+            return await report(for: node)
+        }
         // One that is told of its removal now will be fenced in a moment.
         let isFenced = request.isRemoved || !request.hasRemovedReceiver
         await recordCall(of: node, name: request.shownName, isFenced: isFenced)
@@ -31,7 +36,8 @@ extension RemovalWatch {
     func report(for node: NodeID) async -> MembershipReport {
         let (recovery, cluster) = state.withLock { ($0.recovery, $0.network?.cluster) }
         var report = MembershipReport(
-            name: configuration.cluster.node ?? LocalHost.name(), isRemoved: handle.isFenced,
+            name: stateStore.site.qualifying(configuration.cluster.node ?? LocalHost.name()),
+            isRemoved: handle.isFenced,
             formerReplicas: recovery?.formerReplicas ?? [], recoveredSeconds: recovery?.atSeconds)
         report.hasRemovedReceiver = await stateStore.read { $0.formerMembers.contains(node) }
         let isMember = await stateStore.read { $0.members[node] != nil }
@@ -56,6 +62,8 @@ extension RemovalWatch {
             needsReceiver: receiver?.isVoter == true && others <= voters.count / 2,
             hasTooFewVoters: receiver != nil && sound <= voters.count / 2,
             receiverStart: receiver.flatMap { oldCopies.latestStart(of: $0.replica) },
-            terms: await terms, starts: identity.starts)
+            terms: await terms, starts: identity.starts,
+            site: members[identity.node]?.host.site.key,
+            home: await stateStore.read(\.sites.home.key))
     }
 }

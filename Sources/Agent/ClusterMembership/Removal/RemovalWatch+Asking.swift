@@ -1,6 +1,8 @@
 import ClusterState
 import ConfigurationFiles
 import Consensus
+import Control
+import Inventory
 import NodeEnrolment
 import PeerConnections
 import StateStorage
@@ -32,14 +34,18 @@ extension RemovalWatch {
             }
             var nextLost = ContinuousClock.now
             while !Task.isCancelled {
-                let asksLost = .now >= nextLost
+                // News of another home is soon forgotten, unless it is heard again.
+                let asksLost = .now >= nextLost || otherHome != nil
                 if asksLost { nextLost = .now + Self.lostInterval }
                 let contacts = await contacts(withLost: asksLost)
                 _ = await ask(contacts)
                 guard !Task.isCancelled else { return }
                 clear()
                 await updateRecords()
-                if !contacts.isEmpty, !handle.isFenced, await isLoneVoter() {
+                let own = stateStore.site.key
+                if contacts.contains(where: { ($0.site ?? own) == own }), !handle.isFenced,
+                    await isLoneVoter()
+                {
                     await news.wait(until: .now + Self.loneInterval)
                 } else {
                     await news.wait(untilBeat: Beat.interval)
@@ -66,7 +72,7 @@ extension RemovalWatch {
 
     /// The nodes to poll: members without a connection to this node, those whose logs are to be
     /// compared, and enrolled strangers. `withLost`: a sole member also polls those that its
-    /// recovery dropped.
+    /// recovery dropped, and every member the sites that are silent.
     private func contacts(withLost: Bool) async -> [JoinReply.Contact] {
         let (network, removal, successors, lost) = state.withLock {
             ($0.network, $0.removal, $0.successors, $0.recovery?.lost ?? [])
@@ -75,7 +81,16 @@ extension RemovalWatch {
         guard let network, removal == nil || removal?.toldBy != nil || isOldCopy else { return [] }
         let own = identity.replica.number
         var contacts = await network.members()
-        if contacts.count == 1, withLost || removal != nil { contacts += lost.map(\.contact) }
+        let site = stateStore.site.key
+        if withLost || removal != nil {
+            // Another site may still be home for its own members.
+            contacts += lost.map(\.contact).filter {
+                contacts.count == 1 || ($0.site ?? site) != site
+            }
+        } else {
+            let silent = await stateStore.read(\.sites).silent.map(\.key)
+            contacts.removeAll { silent.contains($0.site) }
+        }
         if !contacts.isEmpty, removal == nil { contacts += await enrolledStrangers() }
         contacts += [removal?.teller].compactMap(\.self)
         contacts = (successors + contacts).filter { $0.replica != own }

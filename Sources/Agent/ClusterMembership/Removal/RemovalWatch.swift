@@ -30,6 +30,8 @@ package final class RemovalWatch: Sendable {
         var returned = ReturnedHosts()
         /// The names of enrolled nodes that are members of another log.
         var rivals = RecentCalls<NodeID, String>()
+        /// The other site that nodes take for home.
+        var otherHomes = RecentCalls<NodeID, String>()
         /// The last term whose leader has shown that it goes on from this node's log.
         var comparedTerm: UInt64 = 0
         var network: (cluster: ClusterID, peers: PeerNetwork, members: Members)?
@@ -85,6 +87,9 @@ package final class RemovalWatch: Sendable {
     /// The enrolled hosts that run a cluster of their own under this cluster's id, sorted.
     package var rivals: [String] { state.withLock { $0.rivals.all(at: .now).values.sorted() } }
 
+    /// Another site that acts as home beside this node's; `nil` if none is known to.
+    package var otherHome: String? { state.withLock { $0.otherHomes.all(at: .now).values.min() } }
+
     /// The terms of this node's log.
     var terms: TermHistory { get async { roster.terms(upTo: await stateStore.lastEntry) } }
 
@@ -100,12 +105,18 @@ package final class RemovalWatch: Sendable {
         return MembershipKnowledge(
             own: identity.node, members: members, recovery: state.withLock { $0.recovery },
             formerMembers: await stateStore.read(\.formerMembers), terms: await terms,
-            latestStarts: members.compactMapValues(oldCopies.latestStart), isOldCopy: isOldCopy)
+            latestStarts: members.compactMapValues(oldCopies.latestStart), isOldCopy: isOldCopy,
+            site: stateStore.site, home: await stateStore.read(\.sites.home))
     }
 
     /// Fences this node if a peer's report gives a reason. Returns whether it shows a removal.
     @discardableResult
     func apply(_ report: MembershipReport, of node: NodeID) async -> Bool {
+        let otherHome = await self.knowledge().otherHome(in: report)
+        state.withLock {
+            $0.otherHomes.record(report.isRemoved ? nil : otherHome, of: node, at: .now)
+        }
+        guard otherHome == nil else { return false }
         // The end of the log, which a lone node applies once it leads, may still add the sender.
         if !handle.isFenced, await self.knowledge().isForgotten(node, by: report),
             await !stateStore.waitForLead()

@@ -14,7 +14,10 @@ struct MemberProbe: Sendable {
     private let network: PeerNetwork
 
     /// `nil` if the node has no valid certificate.
-    init?(_ identity: NodeIdentity, _ configuration: Configuration, nowSeconds: Int64) {
+    init?(
+        _ identity: NodeIdentity, _ configuration: Configuration, sites: KnownSites?,
+        nowSeconds: Int64
+    ) {
         let directory = configuration.dataDirectory
         guard let cluster = identity.cluster, let replica = ReplicaID(identity.replica.number),
             (CredentialFiles.readable(inDirectory: directory)?.expirySeconds ?? 0) > nowSeconds,
@@ -23,7 +26,7 @@ struct MemberProbe: Sendable {
                     cluster: "\(cluster)", identity: identity.uri(in: cluster), replica: replica,
                     incarnation: identity.incarnation, listen: []),
                 credentials: CredentialsReader(
-                    credentials: NodeCredentials(dataDirectory: directory)),
+                    credentials: NodeCredentials(dataDirectory: directory), sites: { sites }),
                 handler: NoCallers(),
                 logger: Logger(label: "pipam") { _ in SwiftLogNoOpLogHandler() })
         else { return nil }

@@ -70,6 +70,15 @@ package struct ResetPlan: Equatable, Sendable {
     private static func checkFounding(_ survey: ResetSurvey, areOthersLost: Bool)
         throws(OperationError)
     {
+        // A host that was split off its site's Proxmox cluster leaves alone.
+        guard !survey.isAwayFromHome || areOthersLost || survey.others.contains(where: \.isSplitOff)
+        else {
+            throw .refused(
+                reason:
+                    "this host belongs to a site, which would lose its guests' edits and claims",
+                remedy:
+                    "run pipamctl site leave; if the agent cannot run, add --yes-i-lost-the-others")
+        }
         if let living = survey.living.first(where: \.sharesDirectory) {
             throw .refused(
                 reason: "this host shares the cluster's directory with \(living.name), which runs",

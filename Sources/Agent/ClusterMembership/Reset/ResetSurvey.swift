@@ -28,6 +28,8 @@ package struct ResetSurvey: Sendable {
     /// The node that a new one would succeed, if it has no seat.
     var predecessor: NodeID?
     var isRemoved = false
+    /// Whether its site is one beside home.
+    var isAwayFromHome = false
     /// Whether it has a certificate with which the others could be asked.
     var canAsk = true
     var others: [Other] = []
@@ -72,9 +74,14 @@ extension ResetSurvey {
             try? RemovalRecord.read(for: $0.replica.number, in: files.data)
         }
         let roster = identity == nil ? MemberRoster() : Self.roster(files)
+        let sites = identity == nil ? nil : KnownSites.known(in: files.data)
+        let elsewhere = sites?.others.flatMap(\.members) ?? []
+        isAwayFromHome = sites?.isHome == false
         let nodes = nodesToAsk(
-            roster.members + Self.memberThatReported(of: removal), files, configuration)
-        let probe = identity.flatMap { MemberProbe($0, configuration, nowSeconds: nowSeconds) }
+            elsewhere + roster.members + Self.memberThatReported(of: removal), files, configuration)
+        let probe = identity.flatMap {
+            MemberProbe($0, configuration, sites: sites, nowSeconds: nowSeconds)
+        }
         let reports = await probe?.ask(nodes, as: name) ?? [:]
         (canAsk, damage) = (probe != nil, files.sharedDirectoryError)
         vacantDirectory = files.sharedDirectoryHasNoCluster ? files.clusterDirectory?.path : nil
@@ -84,7 +91,10 @@ extension ResetSurvey {
             guard let report = reports[other.node] else { return !isFormer }
             return report.standing?.isMember != false && !(isFormer && report.isRemoved)
         }
-        others = contacts.map { Other($0, files, report: reports[$0.node]) }
+        others = contacts.map { contact in
+            let isHere = !elsewhere.contains { $0.node == contact.node }
+            return Other(contact, isHere ? files : nil, report: reports[contact.node])
+        }
         let members = Set(contacts.map(\.node))
         former = files.nodes.map(\.node).filter { !members.contains($0) }
         predecessor = files.identity?.predecessor
@@ -138,13 +148,14 @@ extension ResetSurvey {
 }
 
 extension ResetSurvey.Other {
+    /// - Parameter files: `nil` for a node at another site.
     fileprivate init(
-        _ entry: MemberRoster.Entry, _ files: EnrolmentReset, report: MembershipReport?
+        _ entry: MemberRoster.Entry, _ files: EnrolmentReset?, report: MembershipReport?
     ) {
         let isByToken =
-            files.clusterDirectory == nil
-            || files.nodes.contains { $0.node == entry.node && $0.admittedBy != nil }
-        let isSplitOff = !isByToken && files.clusterDirectory?.hosts?.lacks(entry.name) == true
+            files?.clusterDirectory == nil
+            || files?.nodes.contains { $0.node == entry.node && $0.admittedBy != nil } == true
+        let isSplitOff = !isByToken && files?.clusterDirectory?.hosts?.lacks(entry.name) == true
         self.init(
             name: entry.name, isVoter: entry.isVoter, isWitness: entry.isWitness,
             sharesDirectory: !isByToken && !isSplitOff, isSplitOff: isSplitOff, report: report)

@@ -12,6 +12,10 @@ package struct ClusterHandlers: Sendable {
     package var listRead: @Sendable (ListNotice) -> Void = { _ in }
     /// Answers a request of the control API that another node forwards to this one as the leader.
     package var answerForwarded: @Sendable ([UInt8]) async -> [UInt8] = { _ in [] }
+    /// Answers another installation that asks to become a site.
+    package var answerSite: @Sendable ([UInt8]) async -> [UInt8] = { _ in [] }
+    /// Makes a claim for a host of another site.
+    package var answerClaim: @Sendable ([UInt8]) async -> [UInt8] = { _ in [] }
     /// Called with the refused signatures and updates that another member knows of.
     package var refusals: @Sendable ([UInt8]) async -> Void = { _ in }
     /// Answers a member's request to sync which notification emails have been sent.

@@ -1,5 +1,6 @@
 import ClusterState
 import ConfigurationFiles
+import GuardedFiles
 import Inventory
 import Logging
 import NodeEnrolment
@@ -53,7 +54,10 @@ extension ClusterRuntime {
         guard await restoration.wait() else { return }
         // Cancelled when this scope is left.
         async let _ = awaitState()
-        async let _ = roster.run(following: stateStore, logger: logger)
+        async let _ = roster.run(following: stateStore, as: identity.node, logger: logger) {
+            // The same credentials were accepted before, and other sites' CAs are not checked.
+            try? current?.network.reload()
+        }
         async let _ = split.run()
         async let _ = stateStore.requestAdoptions()
         await removals.run()
@@ -85,17 +89,34 @@ extension ClusterRuntime {
             do {
                 try await stateStore.catchUp()
                 guard await stateStore.read({ $0.cluster == nil }) else { return }
+                let departure = try await stageDeparture(for: view.cluster)
                 try await stateStore.propose(
-                    [
-                        .found(view.cluster, founder: try start.member(configuration)),
-                        .configure(ClusterSettings(configuration)),
-                    ], atSeconds: WallClock.nowSeconds())
+                    [.found(view.cluster, founder: try start.member(configuration))] + departure
+                        + [.configure(ClusterSettings(configuration))],
+                    atSeconds: WallClock.nowSeconds())
+                try? DataDirectory.open(configuration.dataDirectory).remove(
+                    ClusterSwitch.departureName)
                 return
             } catch {
                 logger.debug("cannot found the cluster: \(error), retrying")
                 try? await Task.sleep(for: .seconds(1))
             }
         }
+    }
+
+    /// Puts the state that this host's site has taken along when it left into the log. Returns the
+    /// command that goes on from it; none if the cluster begins empty.
+    private func stageDeparture(for cluster: ClusterID) async throws -> [Command.Body] {
+        let data = try DataDirectory.open(configuration.dataDirectory)
+        guard let file = try data.read(ClusterSwitch.departureName, maximumOctets: 256 << 20),
+            // One from a command that did not finish is for another cluster.
+            let state = try? ReplicatedState(snapshot: file.octets), state.cluster == cluster
+        else { return [] }
+        let commands = state.restoringCommands(as: .random(in: 1 ... .max))
+        for part in commands.dropLast() {
+            try await stateStore.propose([part], atSeconds: WallClock.nowSeconds())
+        }
+        return commands.suffix(1)
     }
 
     func askToJoin(_ view: ClusterView, reading installation: ProxmoxInstallation? = nil) async {
@@ -144,12 +165,13 @@ extension ClusterRuntime {
     private var obstacleRemedy: String { CertificateIssuer(configuration).refusalRemedies.line }
 
     /// The nodes that may know whether this one is a member: those in its state, those of its
-    /// enrolment, and those that `pipam reset` found.
+    /// enrolment, those that `pipam reset` found, and those of other sites.
     private func candidates(_ view: ClusterView) async -> [JoinReply.Contact] {
         let members = await memberContacts(in: view.cluster)
         var seen: Set = [identity.uri(in: view.cluster)]
         let addresses = KnownAddresses(configuration)
-        let found = roster.current.members.map {
+        let elsewhere = roster.sites?.others.flatMap(\.members) ?? []
+        let found = (roster.current.members + elsewhere).map {
             JoinReply.Contact(
                 replica: 0, identity: MemberURI(cluster: view.cluster, node: $0.node).text,
                 addresses: $0.addresses)

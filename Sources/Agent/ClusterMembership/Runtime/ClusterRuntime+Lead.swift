@@ -10,7 +10,7 @@ import Threads
 /// What this node does when the leader changes.
 extension ClusterRuntime {
     /// The leader reports the guests of a member that has been silent for this long.
-    private static let silence = Duration.seconds(30)
+    private static let silence = Duration.seconds(SiteAttendance.silenceSeconds)
 
     /// Watches the replica's status. Logs each change of leader, and resubmits pending proposals to
     /// the new one.
@@ -40,7 +40,6 @@ extension ClusterRuntime {
 
     /// Which guests of its site this node reads and reports.
     package func watchAssignment() async -> WatchAssignment {
-        let isLeader = await stateStore.lead.isOurs
         let silent = silentMembers.filter { $0.value >= Self.silence }
         let (own, host) = (identity.node, host)
         let (others, absent) = await stateStore.read { state in
@@ -51,11 +50,12 @@ extension ClusterRuntime {
             return (
                 Set(members.map(\.host.name)),
                 Set(members.filter { silent[$0.node] != nil }.map(\.host.name))
+                    .union(state.sites[host.site].attendance.silentHosts)
             )
         }
         return WatchAssignment(
             node: host.name, others: others, silent: absent,
-            isLeader: isLeader)
+            isLeader: await stateStore.reportsForSite)
     }
 
     /// Tells a member at this site that the list of guests was read, so that it need not read it.

@@ -67,7 +67,8 @@ extension ClusterRuntime {
         let network = try PeerNetwork(
             settings: settings,
             credentials: CredentialsReader(
-                credentials: try NodeCredentials(dataDirectory: configuration.dataDirectory)),
+                credentials: try NodeCredentials(dataDirectory: configuration.dataDirectory),
+                sites: { [roster] in roster.sites }),
             handler: ClusterPeers(runtime: self, handlers: handlers), logger: logger)
         if !wasRemoved {
             network.update(peers: view.nodes.compactMap { $0.peer(in: view.cluster) })
@@ -171,11 +172,16 @@ private final class StartCount: Sendable {
 /// Reads the node's certificate and key for the peer connections, at the start and at each reload.
 struct CredentialsReader: CredentialsSource {
     let credentials: NodeCredentials
+    let sites: @Sendable () -> KnownSites?
 
     func read() throws(PeerError) -> PeerCredentials {
         _ = credentials.refresh()
         let material = credentials.current
-        return PeerCredentials(
+        var read = PeerCredentials(
             chain: material.certificatePEM, key: material.keyPEM, caCertificates: material.trustPEM)
+        let sites = sites()
+        for site in sites?.others ?? [] { read.otherSites[site.name] = site.authorities }
+        read.removedSites = sites?.removedAuthorities ?? []
+        return read
     }
 }

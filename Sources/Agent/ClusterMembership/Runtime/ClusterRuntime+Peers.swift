@@ -1,6 +1,7 @@
 package import ClusterState
 import ConfigurationFiles
 package import Consensus
+import Control
 import Inventory
 import Logging
 import NodeEnrolment
@@ -127,9 +128,12 @@ extension ClusterRuntime {
     }
 
     /// Stores members that this node may not know, as another node reported them. `identity` is
-    /// from that node's certificate, which a CA of the cluster has issued.
-    func record(_ contacts: [JoinReply.Contact], from identity: String) async {
-        guard let current else { return }
+    /// from that node's certificate, which a CA of the cluster has issued: that of `site`, or else
+    /// of this host's.
+    func record(_ contacts: [JoinReply.Contact], from identity: String, at site: String?) async {
+        guard let current,
+            site == nil || contacts.contains(where: { $0.identity == identity && $0.site == site })
+        else { return }
         let own = (node: self.identity.node, replica: self.identity.replica.number)
         let timeout = configuration.cluster.electionTimeout * Self.elections
         let hasLeader = leaderless.withLock { $0.map { .now - $0 < timeout } ?? true }
@@ -138,7 +142,7 @@ extension ClusterRuntime {
         }
         let knowledge = PeerIntroductions.Knowledge(
             own: own, cluster: current.cluster, hasLeader: hasLeader, members: members,
-            former: former, enrolled: enrolledNodes())
+            former: former, enrolled: enrolledNodes(), site: stateStore.site.key)
         guard introductions.withLock({ $0.record(contacts, from: identity, knowledge) }) else {
             return
         }
@@ -208,7 +212,9 @@ extension ClusterRuntime {
 extension JoinReply.Contact {
     /// The member as a peer; `nil` if its replica number is 0.
     var peer: Peer? {
-        ReplicaID(replica).map { Peer(replica: $0, identity: identity, addresses: addresses) }
+        ReplicaID(replica).map {
+            Peer(replica: $0, identity: identity, addresses: addresses, site: site)
+        }
     }
 }
 

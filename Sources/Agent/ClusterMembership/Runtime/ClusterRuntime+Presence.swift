@@ -3,6 +3,7 @@ import ConfigurationFiles
 import Consensus
 import Glibc
 import GuardedFiles
+import Inventory
 import Logging
 import NodeEnrolment
 import PeerConnections
@@ -44,8 +45,11 @@ extension ClusterRuntime {
         guard FileContent.exists(shutdownMark) else { return }
         rmdir(shutdownMark)
         let node = identity.node
-        let count = await stateStore.read { $0.members.values.count { $0.successor == nil } }
-        guard count > 1 else { return }
+        let (all, count) = await stateStore.read { state in
+            let members = state.members.values.filter { $0.successor == nil }
+            return (members.count, members.count { $0.host.site == state.site(of: node) })
+        }
+        guard all > 1 else { return }
         if isBeingUninstalled {
             // A child task would be waited for, and a proposal does not end when it is cancelled.
             let report = Task { await reportMyself() }
@@ -54,6 +58,7 @@ extension ClusterRuntime {
             }
             report.cancel()
         }
+        guard count > 1 else { return }
         departures.withLock { $0[identity.replica.number] = .now }
         let presence: Presence = handsOver ?? (count == 2) ? .leavingWithoutVote : .leaving
         let isHeard = await firstOf(within: Self.shutdownTimeout) { [self] in

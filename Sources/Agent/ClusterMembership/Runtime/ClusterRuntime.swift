@@ -180,6 +180,9 @@ package final class ClusterRuntime: Sendable {
     /// This host's name among the nodes, as people write it.
     package var nodeName: String { host.description }
 
+    /// Whether this host is at another site than home, also before it has the state.
+    package var isAwayFromHome: Bool { roster.sites?.isHome == false }
+
     /// This node was removed from the cluster, left it, or was refused when it asked to join.
     package var wasRemoved: Bool {
         handle.isFenced || isRefused.withLock { $0 }

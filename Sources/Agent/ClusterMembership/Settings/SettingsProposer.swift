@@ -1,6 +1,7 @@
 import AgentStatus
 package import ClusterState
 package import ConfigurationFiles
+import Inventory
 package import Logging
 import Problems
 package import StateStorage
@@ -34,6 +35,8 @@ package final class SettingsProposer: Sendable {
         /// The settings that a person applied, if the rest of their file needs a higher feature
         /// level.
         var awaited: ClusterSettings?
+        /// The rules that this host has last proposed for its site.
+        var siteRules: SiteRules?
         /// The waiting keys that were logged last.
         var waitingKeys: [String] = []
         /// Why the shared file is not in force, with the remedy.
@@ -209,6 +212,7 @@ package final class SettingsProposer: Sendable {
                 reason.map { [.settingsNotInForce(path: path, reason: $0)] } ?? [],
                 of: .proposingSettings)
         }
+        try await proposeSiteRules()
         guard let candidate = await candidate() else { return }
         guard candidate.isDue else {
             let refusal = state.withLock { $0.refusal }
@@ -221,6 +225,23 @@ package final class SettingsProposer: Sendable {
             reason = "\(error)"
             throw error
         }
+    }
+
+    /// On the reporter of another site than home: proposes what the file says of that site's guests.
+    /// That happens once for each change, so that a person can withdraw it.
+    private func proposeSiteRules() async throws {
+        let site = stateStore.site
+        guard site != .lone, problem == nil, await !stateStore.lead.isOurs,
+            await stateStore.reportsForSite
+        else { return }
+        let rules = SiteRules(settings.naming)
+        guard await stateStore.read({ $0.latestSettings.naming.sites[site] != rules }),
+            state.withLock({ $0.siteRules != rules })
+        else { return }
+        let receipt = try await stateStore.submit(
+            [.changeSite(.rules(site, rules))], atSeconds: WallClock.nowSeconds())
+        state.withLock { $0.siteRules = rules }
+        log(receipt.outcomes.first)
     }
 
     /// The file's settings as far as every member can read them.
@@ -245,7 +266,8 @@ package final class SettingsProposer: Sendable {
         let whole = ClusterSettings(loaded.configuration)
         let candidate = await stateStore.read { state -> Candidate? in
             let settings = state.rules.compatibleSettings(whole)
-            let isOwn = isLeader && (loaded.isShared || state.members.count <= 1)
+            let isOwn =
+                isLeader && (loaded.isShared || state.members(at: state.sites.home).count <= 1)
             let isAwaited = awaited == state.fileSettings && settings == whole
             // Proposing what is in force drops settings that wait for approval.
             let isNew = state.latestFileSettings != settings

@@ -56,8 +56,11 @@ extension ConfigurationDecoder {
         return name.isEmpty ? text : String(name)
     }
 
-    /// Whether the text is non-empty and has only letters, digits and the characters in `marks`.
+    /// Whether the text is non-empty and has only letters, digits and the characters in `marks`,
+    /// perhaps after a site's name and a colon.
     private static func isName(_ text: String, marks: String) -> Bool {
-        !text.isEmpty && text.utf8.allSatisfy { $0.isLetterOrDigit || marks.utf8.contains($0) }
+        guard let name = SiteID.split(text, usual: .lone)?.rest else { return false }
+        return !name.isEmpty
+            && name.utf8.allSatisfy { $0.isLetterOrDigit || marks.utf8.contains($0) }
     }
 }

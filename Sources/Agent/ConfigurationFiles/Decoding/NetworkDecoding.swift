@@ -109,7 +109,7 @@ extension ConfigurationDecoder {
     /// Reads and validates a list of bridge or SDN zone names, which become parts of Proxmox paths.
     private mutating func words(_ section: ConfigurationSection, _ key: String) -> [String] {
         let words = section.elements(key)?.compactMap(\.text) ?? []
-        for word in words where RoutingDomain(word) == nil {
+        for word in words where RoutingDomain(HostID(word, usual: .lone).name) == nil {
             report(section, key, "found \"\(word)\", wanted a name as Proxmox shows it")
         }
         return Array(words.prefix(Network.rangeLimit))

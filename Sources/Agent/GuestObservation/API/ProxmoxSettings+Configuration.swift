@@ -62,6 +62,8 @@ extension Configuration {
             pools.formUnion(filter.onlyPools)
             pools.formUnion(filter.skippedPools)
         }
+        // "lab:infra" is a pool of another site's Proxmox.
+        .filter { !$0.contains(":") }
     }
 }
 

@@ -127,7 +127,7 @@ package struct HostWatch: Sendable {
         guard heard != nil || progress.wasAuthoritative else { return await reportObserverDown() }
         progress.wasAuthoritative = heard != nil
         var findings = heard ?? Observations(time: now, observerStatus: .silent)
-        if await stateStore.lead.isOurs { findings.sdn = view.sdn(at: now) }
+        if await stateStore.reportsForSite { findings.sdn = view.sdn(at: now) }
         findings.links?.hearing = captureStatus
         findings.links?.addRouters(progress.routers.current())
         if configuration.listensToGuests == true, let links = findings.links {

@@ -83,6 +83,17 @@ struct AgentService {
             remedy: "use the same version of pipamctl and pipam")
     }
 
+    /// Whether systemd restarts the agent.
+    var isManaged: Bool { manager != nil }
+
+    /// Has `pipam` write the cluster that this site's hosts go on in. Without a `change`, it only
+    /// checks that it could.
+    func switchCluster(_ change: String?) throws(ControlError) {
+        try run(
+            ["switch-cluster"] + (change == nil ? ["--dry-run"] : []),
+            input: Array((change ?? "").utf8))
+    }
+
     /// Starts or stops the page's server, as the settings say.
     func restartPage() throws(ControlError) {
         guard
@@ -95,8 +106,8 @@ struct AgentService {
             remedy: "see journalctl -u pipam-web")
     }
 
-    private func run(_ arguments: [String]) throws(ControlError) {
-        let result = try agent.run(arguments, deadline: .seconds(180))
+    private func run(_ arguments: [String], input: [UInt8] = []) throws(ControlError) {
+        let result = try agent.run(arguments, input: input, deadline: .seconds(180))
         guard result.status == 0 else {
             throw .conflict(
                 result.errors.isEmpty ? "pipam \(arguments[0]) failed" : result.errors, remedy: "")

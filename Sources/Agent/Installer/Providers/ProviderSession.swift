@@ -17,20 +17,18 @@ struct ProviderSession {
     static func run(_ options: SessionOptions, _ body: (Self) async throws -> Void)
         async throws(EarlyEnd)
     {
-        StandardStreams.keepOpen()
-        do {
+        try await options.run {
             guard geteuid() == 0 else {
                 throw ControlError.notPermitted(
                     "this changes files that belong to root", remedy: "run it as root")
             }
-            try await body(
-                Self(options: options, host: try SetupHost(root: ""), service: try .init()))
-        } catch let end as EarlyEnd {
-            throw end
-        } catch {
-            let failure = error as? ControlError ?? .broken("\(error)", remedy: "")
-            StandardStreams.complain("pipamctl: \(failure.problem)", remedy: failure.remedy)
-            throw EarlyEnd.failed
+            let session = Self(
+                options: options, host: try SetupHost(root: ""), service: try .init())
+            if let home = await session.client.otherHome() {
+                throw ControlError.conflict(
+                    "only home writes to providers", remedy: "run this on a host of \(home)")
+            }
+            try await body(session)
         }
     }
 
@@ -43,23 +41,10 @@ struct ProviderSession {
     /// Prints lines, which may quote a server.
     func say(_ lines: String...) throws { try say(lines) }
 
-    func say(_ lines: [String]) throws {
-        try StandardStreams.emit(lines.map { $0.printable + "\n" }.joined())
-    }
+    func say(_ lines: [String]) throws { try options.say(lines) }
 
     /// Returns if the person agrees to what was shown. A dry run ends here.
-    func confirm(isSure: Bool) throws {
-        guard !options.dryRun else { throw EarlyEnd.dryRun }
-        guard !options.yes else { return }
-        guard isAsked else {
-            throw ControlError.conflict(
-                "nothing was changed, since there is no terminal to ask on",
-                remedy: "add --yes to make the changes")
-        }
-        guard try !questions.agrees(isSure: isSure) else { return }
-        try say("nothing was changed")
-        throw EarlyEnd.failed
-    }
+    func confirm(isSure: Bool) throws { try options.confirm(isSure: isSure) }
 
     /// The providers with their members; the servers are asked only with `probes`.
     func providers(probes: Bool = false) async throws(ControlError) -> ProviderListAnswer {

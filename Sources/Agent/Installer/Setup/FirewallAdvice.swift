@@ -17,7 +17,7 @@ enum FirewallAdvice {
         let steps = problems.flatMap { $0.explained.first?.remedies.first?.steps ?? [] }
         let commands = steps.flatMap(\.parts).filter { $0.command != nil }.map(\.text)
         return problems.map { "\n\($0.message.printable)." }.joined()
-            + "\nSetup writes no rule. To add them, run:\n"
+            + "\npipam writes no rule. To add them, run:\n"
             + commands.map { "  \($0.printable)\n" }.joined()
             + "If clients are in other networks, add those to --source.\n\n"
     }

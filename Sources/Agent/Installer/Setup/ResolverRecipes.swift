@@ -1,5 +1,7 @@
 package import Control
+import Inventory
 import ResolverSetup
+import TerminalText
 
 /// The resolvers that `pipamctl resolver` can configure.
 package struct ResolverRecipes {
@@ -25,6 +27,22 @@ package struct ResolverRecipes {
                 remedy: "choose one of \(names.joined(separator: ", "))")
         }
         return name
+    }
+
+    /// Prints a resolver's configuration for the agent's present zones.
+    static func show(_ resolver: ResolverKind, guestsOnly: [CIDR] = [], _ client: ControlClient)
+        async throws
+    {
+        try StandardStreams.emit(prose: "\n")
+        do {
+            let forwarding = try await client.answer(to: ZoneAPI.forwarding())
+            let plan = try ForwardingPlan(forwarding, guestsOnly: guestsOnly)
+            if let objection = resolver.objection(to: plan) { throw objection }
+            try StandardStreams.emit(TableLayout.fitting { resolver.recipe(plan) })
+        } catch {
+            StandardStreams.complain("pipamctl: \(error)")
+            throw EarlyEnd.needsAttention
+        }
     }
 
     /// The text in lower case, with only its letters and digits.

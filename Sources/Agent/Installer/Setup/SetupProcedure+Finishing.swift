@@ -133,23 +133,9 @@ extension SetupProcedure {
                     """)
         }
         if let resolver = answers.resolver.flatMap(ResolverKind.init(rawValue:)) {
-            try await showRecipe(for: resolver, guestsOnly: answers.guestsOnly, client)
+            try await ResolverRecipes.show(resolver, guestsOnly: answers.guestsOnly, client)
         }
         if case .obstructed = outcome { throw EarlyEnd.needsAttention }
     }
 
-    private func showRecipe(for resolver: ResolverKind, guestsOnly: [CIDR], _ client: ControlClient)
-        async throws
-    {
-        try StandardStreams.emit(prose: "\n")
-        do {
-            let forwarding = try await client.answer(to: ZoneAPI.forwarding())
-            let plan = try ForwardingPlan(forwarding, guestsOnly: guestsOnly)
-            if let objection = resolver.objection(to: plan) { throw objection }
-            try StandardStreams.emit(TableLayout.fitting { resolver.recipe(plan) })
-        } catch {
-            StandardStreams.complain("pipamctl: \(error)")
-            throw EarlyEnd.needsAttention
-        }
-    }
 }

@@ -54,11 +54,18 @@ package struct SetupProcedure {
         let client = ControlClient(socketPath: session.socket)
         let cluster = try? await client.answer(to: ClusterAPI.status())
         if let cluster { try Self.refuse(duringPauseOf: cluster) }
-        let questions = SetupQuestions(
+        let home = await client.otherHome()
+        if let home, options.domain != nil || !options.networks.isEmpty {
+            throw ControlError.conflict(
+                "this site has the domains and networks of \(home)",
+                remedy: "run setup there, or give a network a domain with pipamctl network set")
+        }
+        var questions = SetupQuestions(
             given: try given(), isAsked: session.isAsked && !session.dryRun,
             commonLevel: cluster?.standing == .member ? cluster?.highestLevel : nil,
             isFocused: try (options.changesNames || options.hasSwitch)
                 && !SetupSettings(host).domains.isEmpty)
+        questions.isAwayFromHome = home != nil
         if options.writesAddressTags != nil { try AddressTagSetup.check(on: host) }
         let seen = await GuestNetwork.seen(by: client)
         let known = (try? await client.answer(to: NetworkAPI.list()).networks) ?? []
@@ -100,10 +107,11 @@ package struct SetupProcedure {
         }
     }
 
-    /// Whether an interactive rerun only toggles features, so that setup skips the network mapping
+    /// Whether an interactive rerun only toggles features, or home decides the names, so that setup skips the network mapping
     /// and the final name test.
     private func isBrief(_ questions: SetupQuestions) -> Bool {
-        questions.isAsked && questions.isFocused && !options.changesNames
+        questions.isAwayFromHome
+            || questions.isAsked && questions.isFocused && !options.changesNames
     }
 
     /// The options with the token, which is read from its file here.

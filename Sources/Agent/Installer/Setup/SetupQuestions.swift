@@ -37,6 +37,9 @@ package struct SetupQuestions {
     /// options name.
     var isFocused = false
 
+    /// Whether this host is at another site than home, whose domain and networks count.
+    var isAwayFromHome = false
+
     /// Whether a person is asked about what the command line does not mention.
     var asksAll: Bool { isAsked && !isFocused }
 
@@ -46,7 +49,7 @@ package struct SetupQuestions {
     // MARK: The questions
 
     func domain(proposing known: String) throws -> String {
-        guard given.domain == nil, asksAll else { return given.domain ?? known }
+        guard given.domain == nil, asksAll, !isAwayFromHome else { return given.domain ?? known }
         return try ask("Domain of the guests' names", known, Self.domain)
     }
 
@@ -54,7 +57,7 @@ package struct SetupQuestions {
     func networks(
         of domain: String, _ settings: SetupSettings, found: [GuestNetwork]
     ) throws -> [CIDR] {
-        guard given.networks.isEmpty else { return given.networks }
+        guard given.networks.isEmpty, !isAwayFromHome else { return given.networks }
         var known = settings.networks(of: domain)
         // A new domain replaces the present one.
         if known.isEmpty { known = settings.domains.first.map(settings.networks) ?? [] }

@@ -20,7 +20,7 @@ extension ClusterCheck {
         var inUse = cluster.configuration
         inUse.web = parts.current.page
         return FirewallCheck.problems(
-            node: cluster.nodeName, configuration: inUse, parts: parts.current,
+            node: cluster.host.name, configuration: inUse, parts: parts.current,
             guests: mappings.flatMap(\.networks), peers: peers,
             watched: await store.read { $0.resolvers.all.map(\.endpoint.address) })
     }

@@ -35,6 +35,7 @@ struct ClusterCheck: Sendable {
             + [settings].compactMap(\.self)
         let network = await firewallProblems(facts) + lostAddressProblems(facts) + pageProblems
         return own + network + facts.problems + estrangedMembers(facts)
+            + siteProblems(facts, nowSeconds: nowSeconds)
             + (cluster?.removals.returnedHosts.map(\.problem) ?? [])
     }
 
@@ -46,6 +47,26 @@ struct ClusterCheck: Sendable {
             .map { facts.rollbackProblem(of: $0.name, among: copies) }
             + cluster.removals.rivals.map { .twoClusters(beside: $0, own: cluster.nodeName) }
             + cluster.split.leavers.sorted().map { .hostSplitOff($0, isMember: true) }
+    }
+
+    /// The sites that do not answer, and a second home.
+    private func siteProblems(_ facts: ClusterFacts, nowSeconds: UInt64) -> [Problem] {
+        guard let cluster, !cluster.wasRemoved else { return [] }
+        let otherHome = cluster.removals.otherHome
+        let away = facts.sites.silent.filter { $0 != store.site && $0.name != otherHome }.compactMap
+        { site in
+            // A site that has just been added has no members yet.
+            facts.sites[site].attendance.silentSinceSeconds.flatMap {
+                nowSeconds >= $0 + SiteAttendance.silenceSeconds
+                    ? Problem.siteAway(site, sinceSeconds: $0) : nil
+            }
+        }
+        return away + (otherHome.map { [.twoHomes($0, facts.sites.home.name)] } ?? [])
+    }
+
+    /// The members whose hosts Proxmox sees online, by their names.
+    private func onlineMembers() async -> Set<String> {
+        Set(await onlineHosts().map(store.site.qualifying))
     }
 
     /// The hosts that the leader does not let in.
@@ -61,9 +82,12 @@ struct ClusterCheck: Sendable {
     /// The members that do not answer the leader.
     func silentMembers(_ facts: ClusterFacts, nowSeconds: UInt64) async -> [Problem] {
         let silent = (cluster?.silentMembers ?? [:]).filter { $0.value >= Self.notedSilence }
-        let online = silent.isEmpty ? [] : await onlineHosts()
+        let online = silent.isEmpty ? [] : await onlineMembers()
         return facts.list.compactMap { member in
-            guard let silence = silent[member.node],
+            // One notice stands for all hosts of a site, which may fall silent one after the other.
+            let site = facts.list.filter { $0.host.site == member.host.site }
+            let isSiteSilent = site.allSatisfy { cluster?.silentMembers[$0.node] != nil }
+            guard let silence = silent[member.node], !isSiteSilent,
                 cluster?.oldCopies.replicas.contains(member.replica) != true
             else { return nil }
             let name = member.name
@@ -93,7 +117,7 @@ struct ClusterCheck: Sendable {
                 return .hostRefused(reason: reply.reason)
             }
             return .hostRemoved(
-                reportedBy: cluster.removals.reportedBy)
+                reportedBy: cluster.removals.reportedBy, isAtSite: cluster.isAwayFromHome)
         }
         if let reason = cluster.diskProblem {
             return .logNotWritable(in: cluster.configuration.dataDirectory, error: reason)
@@ -116,9 +140,13 @@ struct ClusterCheck: Sendable {
         }
         if cluster.isUnanswered { return .notAdmitted }
         let others = facts.list.filter { $0.isVoter && $0.node != cluster.identity.node }
+        guard store.site == facts.sites.home else {
+            return .homeUnreachable(
+                facts.sites.home, voters: others.map { ($0.name, $0.addresses.first ?? "") })
+        }
         // An old copy answers, so it is not the network that keeps it away.
         let copies = facts.list.filter { cluster.oldCopies.replicas.contains($0.replica) }
-        let online = others.isEmpty ? [] : await onlineHosts().subtracting(copies.map(\.name))
+        let online = others.isEmpty ? [] : await onlineMembers().subtracting(copies.map(\.name))
         let running = others.filter { online.contains($0.name) }
         return .noQuorum(
             voters: others.map(\.name), online: online,
@@ -147,7 +175,8 @@ struct ClusterCheck: Sendable {
             problems.append(
                 .caEnding(
                     expiry: ca.expirySeconds, hasSuccessor: ca.hasSuccessor,
-                    canRotate: issuer == .root || facts.list.count < 2))
+                    canRotate: issuer == .root && facts.sites.others.isEmpty || facts.list.count < 2
+                ))
         }
         return problems
     }
@@ -178,7 +207,7 @@ extension ClusterFacts {
             problem.sinceSeconds = held.sinceSeconds
             problems.append(problem)
         }
-        if list.count(where: { $0.successor == nil }) == 2 {
+        if list.count(where: { $0.successor == nil && $0.host.site == sites.home }) == 2 {
             problems.append(.twoHosts)
         }
         if !isPaused, Set(list.map(\.level)).count > 1 {

@@ -106,6 +106,9 @@ struct EntryProblems {
 
     private func isBroken(_ key: RecordSetKey, target: DomainName) -> Bool {
         guard key.type == .cname else { return zones.addresses(behind: target) == [] }
+        // The former names of a site's guests end with their zone.
+        guard zones.apex(of: key.owner).flatMap({ zones.statics.zones[$0] })?.endsAtSeconds == nil
+        else { return false }
         // The targets of ACME challenges and of reverse names (RFC 2317) come and go.
         let isChallenge = key.owner.labels.first?.elementsEqual("_acme-challenge".utf8) == true
         return !isChallenge && !key.owner.isReverse && zones.leadsNowhere(target)

@@ -65,6 +65,14 @@ package struct CredentialFiles: Equatable, Sendable {
         return try? read(in: data)
     }
 
+    /// The trusted CAs in PEM form, the one that issued the node's certificate first.
+    package var authorities: [String] {
+        let issuers = caCertificates.filter(certificate.isIssued)
+        return (issuers + caCertificates.filter { !issuers.contains($0) }).compactMap {
+            try? $0.pem
+        }
+    }
+
     /// When the node's certificate expires, in seconds since 1970.
     package var expirySeconds: Int64 { certificate.notAfterSeconds }
 

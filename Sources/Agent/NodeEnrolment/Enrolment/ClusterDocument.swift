@@ -40,7 +40,7 @@ package struct ClusterDocument: Equatable, Sendable {
     static let maximumNameOctets = 64
 
     /// The cluster's identity; the name is only for people.
-    package let cluster: ClusterID
+    package private(set) var cluster: ClusterID
     /// The cluster's display name, after which the initial zone is named.
     package let name: String
     /// The node that bootstraps the Raft log. Written before there is a log.
@@ -52,17 +52,25 @@ package struct ClusterDocument: Equatable, Sendable {
     /// The trusted CAs: the issuing one first, then the others, oldest first.
     package private(set) var authorities: [CA]
     package let version: Int
+    /// The clusters that the hosts were in before their site joined or left, the latest last.
+    private(set) var formerClusters: [ClusterID]?
+
+    /// So many changes of the cluster may a host miss while it is off.
+    private static let formerClusterLimit = 16
+
+    /// Lets the hosts go on in another cluster.
+    mutating func become(_ other: ClusterID, foundedBy node: NodeID) {
+        formerClusters = ((formerClusters ?? []) + [cluster]).suffix(Self.formerClusterLimit)
+        cluster = other
+        bootstrapNode = node
+    }
 
     /// A new cluster, founded by `node`.
     package static func make(
         name: String, node: NodeID, ca: Certificate, nowSeconds: Int64
     ) throws(OpenSSLError) -> ClusterDocument {
-        let octets = RandomOctets.make(16)
-        let half = { (range: Range<Int>) in
-            octets[range].reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
-        }
-        return ClusterDocument(
-            cluster: ClusterID(high: half(0..<8), low: half(8..<16)),
+        ClusterDocument(
+            cluster: .random(),
             name: String(decoding: name.utf8.prefix(maximumNameOctets), as: UTF8.self),
             bootstrapNode: node, createdSeconds: nowSeconds,
             firstLevel: DerivationRules.latest.level,
@@ -147,7 +155,7 @@ extension ClusterDocument: VersionedDocument {
     }
 
     enum CodingKeys: String, CodingKey {
-        case version, cluster, name, bootstrapNode, firstLevel, authorities
+        case version, cluster, name, bootstrapNode, firstLevel, authorities, formerClusters
         case createdSeconds = "created"
     }
 
@@ -163,5 +171,12 @@ extension ClusterDocument: VersionedDocument {
             else { return "the certificate of \(ca.fingerprint) is damaged" }
         }
         return nil
+    }
+}
+
+extension ClusterID {
+    /// The id of a new cluster.
+    package static func random() -> ClusterID {
+        ClusterID(high: .random(in: .min ... .max), low: .random(in: .min ... .max))
     }
 }

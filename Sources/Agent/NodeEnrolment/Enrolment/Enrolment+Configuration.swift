@@ -83,11 +83,11 @@ extension Enrolment {
             let request = try request(configuration, clusterDirectory, nil, nowSeconds: nowSeconds)
             return try Enrolment(request.with(options)).postponeIfTransient(error)
         }
-        let request = try request(configuration, clusterDirectory, members, nowSeconds: nowSeconds)
+        var request = try request(configuration, clusterDirectory, members, nowSeconds: nowSeconds)
             .with(options)
         var journal = unfinished
         try await journal?.archiveCluster(for: request)
-        let change = try ClusterMismatch(request)
+        let change = ClusterMismatch(request)
         if let change {
             if change.staysInLocalCluster {
                 return try Enrolment(request).continueWithCurrentCertificate(
@@ -96,6 +96,7 @@ extension Enrolment {
             if options.isDryRun { return EnrolmentReport(actions: [change.description]) }
             journal = try change.archiveLocalState()
         }
+        try await journal?.succeedFormerNode(for: &request)
         var report = try await Enrolment(request).run()
         if let change { report.actions.insert(change.description, at: 0) }
         try journal?.finish(in: DataDirectory.open(configuration.dataDirectory))

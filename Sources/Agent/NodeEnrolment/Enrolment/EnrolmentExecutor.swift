@@ -42,6 +42,8 @@ struct EnrolmentExecutor {
             try publish(shared)
         case .sign(let name):
             return try answer(name, data: data, shared: shared)
+        case .shareSites:
+            try state.sites?.write(in: shared)
         case .copyView:
             let view = EnrolmentPlan(state, request).view(document())
             try data.replace(ClusterView.fileName, with: view.octets)
@@ -66,6 +68,7 @@ struct EnrolmentExecutor {
         case .issueCertificate(let reason): "issued a certificate for this node: \(reason)"
         case .publish: "published this node as \(request.name)"
         case .sign: "answered a request of the agent for a signature"
+        case .shareSites: "wrote the other sites to \(request.clusterDirectory.path)"
         case .copyView: "told the agent about the cluster"
         }
     }

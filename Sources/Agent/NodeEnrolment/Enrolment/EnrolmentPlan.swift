@@ -26,6 +26,8 @@ enum EnrolmentStep: Equatable {
     case publish
     /// Answers the agent's certificate signing request in the file of this name.
     case sign(String)
+    /// Writes what the agent knows of other sites to the cluster's directory.
+    case shareSites
     /// Writes the agent's `ClusterView` to the data directory.
     case copyView
 }
@@ -71,6 +73,7 @@ struct EnrolmentPlan {
         }
         if !steps.isEmpty || !isPublished(document) { steps.append(.publish) }
         steps += state.signingRequestFiles.map(EnrolmentStep.sign)
+        if state.sites != state.sharedSites { steps.append(.shareSites) }
         if !steps.isEmpty || state.view != view(document) { steps.append(.copyView) }
         return steps
     }
@@ -155,6 +158,11 @@ struct EnrolmentPlan {
             return steps
         }
         guard request.rotatesCA else { return steps }
+        guard !state.hasOtherSites else {
+            throw .refused(
+                reason: "the other sites would not learn of a new CA",
+                remedy: "replace it while this installation is a pipam of its own")
+        }
         guard
             !request.clusterDirectory.isLocal
                 || state.nodes.allSatisfy({ $0.node == state.identity?.node })
@@ -252,6 +260,6 @@ struct EnrolmentPlan {
     package func view(_ document: ClusterDocument) -> ClusterView {
         ClusterView(
             cluster: document.cluster, name: document.name, bootstrapNode: document.bootstrapNode,
-            nodes: state.nodes, firstLevel: document.firstLevel)
+            nodes: state.nodes, firstLevel: document.firstLevel, sites: state.sites)
     }
 }

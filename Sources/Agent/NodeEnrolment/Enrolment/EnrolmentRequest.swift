@@ -75,6 +75,8 @@ package struct ClusterView: Equatable, Sendable {
     /// The founder's feature level; `nil` in a file from before 0.5.0, and on a host that joined by
     /// token.
     package var firstLevel: UInt32?
+    /// The other sites, as the shared directory had them.
+    package var sites: KnownSites?
     package private(set) var version: Int = Self.version
 }
 

@@ -25,6 +25,18 @@ struct EnrolmentState {
     package var view: ClusterView?
     /// The members that the cluster has removed, as far as the agent knows.
     var formerMembers: [NodeID] = []
+    /// The other sites, as the shared directory has them.
+    var sharedSites: KnownSites?
+    /// The same, as the agent knows them.
+    var localSites: KnownSites?
+
+    /// The later of the two.
+    var sites: KnownSites? {
+        localSites?.cluster == document?.cluster && localSites?.supersedes(sharedSites) == true
+            ? localSites : sharedSites
+    }
+    /// Whether the cluster has other sites than this host's.
+    var hasOtherSites: Bool { sites?.others.isEmpty == false }
 
     /// Reads both directories. `shared` is `nil` if the cluster's directory does not exist yet.
     package static func read(
@@ -53,7 +65,9 @@ struct EnrolmentState {
             credentialProblem = "the key is not the agent's"
         }
         view = try? ClusterView.read(in: data)
-        formerMembers = MemberRoster.read(in: data)?.former ?? []
+        let roster = MemberRoster.read(in: data)
+        formerMembers = roster?.former ?? []
+        localSites = roster?.sites
         if let folder = try data.subdirectory(SigningRequest.folder) {
             signingRequestFiles = try folder.names(maximum: SigningRequest.maximumCount)
                 .filter { $0.hasSuffix(".json") }
@@ -70,6 +84,11 @@ struct EnrolmentState {
         }
         keys = try CAKeys.read(in: shared, isReplicated: isReplicated)
         (nodes, problems) = try PublishedNode.readAll(in: shared)
+        do {
+            sharedSites = try KnownSites.read(in: shared, of: document?.cluster)
+        } catch {
+            problems.append("\(error)")
+        }
         guard document == nil else { return }
         // Another host may have founded the cluster meanwhile: its document came before the rest.
         document = try ClusterDocument.read(in: shared)

@@ -33,7 +33,9 @@ package struct MemberRoster: Equatable, Sendable {
     package static let removedMarkerName = "removed.json"
 
     package private(set) var version: Int = Self.version
-    /// The members. Until this node has joined, those that `pipam reset` found.
+    /// The other sites; `nil` until this node has had one in its state.
+    package var sites: KnownSites?
+    /// The members at this site. Until this node has joined, those that `pipam reset` found.
     package var members: [Entry] = []
     /// The members that were removed or replaced.
     package var former: [NodeID] = []

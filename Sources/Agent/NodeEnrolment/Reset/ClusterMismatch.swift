@@ -8,20 +8,28 @@ struct ClusterMismatch {
     private let localCluster: ClusterID
     private let sharedCluster: ClusterID
     private let request: EnrolmentRequest
+    private let cause: ResetJournal.Cause
     /// Whether the host stays in its own cluster: see `FormerCluster.staysInLocalCluster`.
     let staysInLocalCluster: Bool
 
     /// `nil` if both directories are of one cluster.
-    init?(_ request: EnrolmentRequest) throws(OperationError) {
-        guard let named = FormerCluster.sharedClusterID(in: request.clusterDirectory),
-            let data = try GuardedDirectory(path: request.dataDirectory),
-            let identity = try NodeIdentity.read(in: data), let own = identity.cluster, own != named
+    init?(_ request: EnrolmentRequest) {
+        let directory = request.clusterDirectory
+        let shared = FormerCluster.sharedClusterID(in: directory)
+        // Enrolment reports what is wrong with the data directory.
+        guard let data = try? GuardedDirectory(path: request.dataDirectory),
+            let identity = try? NodeIdentity.read(in: data), let own = identity.cluster
         else { return nil }
-        (self.identity, self.localCluster, self.sharedCluster, self.request) = (
-            identity, own, named, request
-        )
-        staysInLocalCluster = FormerCluster.staysInLocalCluster(
-            identity.node, in: data, at: request.clusterDirectory)
+        let successor = FormerCluster.successor(of: own, in: directory)
+        guard let named = successor ?? shared, own != named else { return nil }
+        self.identity = identity
+        self.request = request
+        localCluster = own
+        sharedCluster = named
+        cause = successor == nil ? .merge : .site
+        staysInLocalCluster =
+            successor == nil
+            && FormerCluster.staysInLocalCluster(identity.node, in: data, at: directory)
     }
 
     /// Why the host stays, and what to do.
@@ -43,7 +51,7 @@ struct ClusterMismatch {
     func archiveLocalState() throws(OperationError) -> ResetJournal {
         let data = try DataDirectory.open(request.dataDirectory, step: request.step)
         let journal = ResetJournal(
-            cause: .merge, archiveName: "\(identity.node)",
+            cause: cause, archiveName: "\(identity.node)",
             identity: .make(nowSeconds: request.nowSeconds))
         try journal.begin(in: data)
         try journal.replaceNode(data)

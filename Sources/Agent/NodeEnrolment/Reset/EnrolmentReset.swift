@@ -104,6 +104,10 @@ package struct EnrolmentReset: Sendable {
         let journal = ResetJournal(
             cause: cause, archiveName: archiveName, identity: successor, members: members)
         if let shared, cause == .founding { try journal.permitArchivingCluster(in: shared) }
+        // The new node has only these to go by.
+        if let shared, let sites = MemberRoster.read(in: data)?.sites, sites.cluster == cluster {
+            try sites.write(in: shared)
+        }
         // If the reset fails from here on, the old node enrols itself again at its next start.
         for node in forgotten {
             try shared?.subdirectory(PublishedNode.folder)?.remove(PublishedNode.fileName(of: node))

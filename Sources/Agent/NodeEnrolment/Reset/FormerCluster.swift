@@ -13,7 +13,8 @@ package enum FormerCluster {
     package static let folder = "former"
     /// The backup that the agent makes in each such folder.
     package static let backupName = "pipam.backup"
-    /// The file in such a folder which shows that the owner asked for it, by `pipam reset`.
+    /// The file in such a folder which shows that the owner asked for it. It has the
+    /// `ResetJournal.Cause`.
     package static let resetMarkerName = "reset"
 
     static let lockName = "lock"
@@ -37,11 +38,28 @@ package enum FormerCluster {
         return sharedClusterID(in: clusterDirectory) ?? cluster(inFolder: FileCopies.directory)
     }
 
+    /// The cluster that the hosts of the shared directory are in now, if their site has joined or left
+    /// since they were in `own`.
+    package static func successor(of own: ClusterID, in clusterDirectory: ClusterDirectory)
+        -> ClusterID?
+    {
+        let copy = clusterDirectory.proxmoxRoot == nil ? nil : FileCopies.directory
+        let found = document(inFolder: clusterDirectory.path) ?? copy.flatMap(document)
+        guard let found, found.cluster != own, found.formerClusters?.contains(own) == true else {
+            return nil
+        }
+        return found.cluster
+    }
+
     private static func cluster(inFolder folder: String) -> ClusterID? {
+        document(inFolder: folder)?.cluster
+    }
+
+    private static func document(inFolder folder: String) -> ClusterDocument? {
         let path = "\(folder)/\(ClusterDocument.fileName)"
         guard let file = try? FileContent(path: path, maximumOctets: ClusterDocument.maximumOctets)
         else { return nil }
-        return try? ClusterDocument(octets: file.octets, path: path, remedy: "").cluster
+        return try? ClusterDocument(octets: file.octets, path: path, remedy: "")
     }
 
     /// Whether a host stays in its own cluster although the shared directory names another one.

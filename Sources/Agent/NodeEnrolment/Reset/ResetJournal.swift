@@ -1,3 +1,4 @@
+import ClusterState
 import ConfigurationFiles
 import Control
 import Glibc
@@ -17,6 +18,8 @@ package struct ResetJournal: Sendable {
         case founding
         /// The host has joined a Proxmox cluster.
         case merge
+        /// Its site has joined or left a cluster.
+        case site
     }
 
     static let fileName = "reset.json"
@@ -62,10 +65,12 @@ package struct ResetJournal: Sendable {
     func replaceNode(_ data: GuardedDirectory) throws(OperationError) {
         guard !hasReplacedNode(data) else { return }
         let archive = try data.makeSubdirectory(FormerCluster.folder).makeSubdirectory(archiveName)
-        if cause != .merge { try archive.replace(FormerCluster.resetMarkerName, with: []) }
+        if cause != .merge {
+            try archive.replace(FormerCluster.resetMarkerName, with: Array(cause.rawValue.utf8))
+        }
         let staying = [
             FormerCluster.folder, FormerCluster.lockName, Self.fileName, "lost+found",
-            DNSPortFiles.tried, DNSPortFiles.inUse,
+            DNSPortFiles.tried, DNSPortFiles.inUse, ClusterSwitch.departureName,
         ]
         let taken = try archive.names(maximum: Self.maximumFiles)
         for name in try data.names(maximum: Self.maximumFiles) where !staying.contains(name) {
@@ -114,7 +119,7 @@ package struct ResetJournal: Sendable {
         // The document goes first: while nodes are left without it, no host founds or joins.
         let own = [
             ClusterDocument.fileName, CAKeys.currentName, CAKeys.nextName,
-            EnrolmentState.bundleName,
+            EnrolmentState.bundleName, KnownSites.fileName,
         ]
         for name in own where FileContent.exists("\(shared.path)/\(name)") {
             try shared.move(name, into: archive)
@@ -129,6 +134,23 @@ package struct ResetJournal: Sendable {
     /// The id in the directory's document; `nil` if that is missing or damaged.
     private static func cluster(in shared: GuardedDirectory) -> [UInt8]? {
         (try? ClusterDocument.read(in: shared)).map { Array("\($0.cluster)".utf8) }
+    }
+
+    /// After a `ClusterSwitch`: lets the new node found the log if the former one was to, and has the
+    /// enrolment forget that one. Until then its entry keeps other hosts from founding the log.
+    func succeedFormerNode(for request: inout EnrolmentRequest) async throws(OperationError) {
+        guard cause == .site, let former = NodeID(archiveName) else { return }
+        request.nodeToForget = former
+        let lock = DirectoryLock(
+            on: request.clusterDirectory, timing: request.timing, step: request.step)
+        try await lock.withLock(holder: "\(request.name), process \(getpid())") {
+            shared throws(OperationError) in
+            guard var document = try ClusterDocument.read(in: shared),
+                document.bootstrapNode == former
+            else { return }
+            document.bootstrapNode = identity.node
+            try shared.replace(ClusterDocument.fileName, with: document.octets)
+        }
     }
 
     /// Takes the shared directory's lock, and ends the cluster there if this reset founds one.

@@ -41,7 +41,8 @@ package final class EnrolmentHandler: Sendable {
     /// Issues a token for a host that joins by way of `addresses`.
     package func issueToken(
         addresses: [MemberAddress], nowSeconds: Int64,
-        lifetimeSeconds: UInt64 = JoinToken.lifetimeSeconds, isForWitness: Bool = false
+        lifetimeSeconds: UInt64 = JoinToken.lifetimeSeconds, isForWitness: Bool = false,
+        invitation: SiteInvitation? = nil
     ) throws(OperationError) -> JoinToken {
         guard let data = try GuardedDirectory(path: dataDirectory),
             let cluster = try ClusterView.read(in: data)?.cluster,
@@ -55,13 +56,34 @@ package final class EnrolmentHandler: Sendable {
         // Refuse if neither the agent nor root can sign on this host.
         let signsItself = try data.subdirectory(ClusterDirectory.localFolder) != nil
         let rootSigns = try nodeEnrolledByRoot(in: data) != nil
-        guard signsItself || rootSigns else { throw Self.noCA }
+        guard signsItself || rootSigns || invitation != nil else { throw Self.noCA }
         let seconds = UInt64(max(0, nowSeconds))
         return try tokens.withLock { issued throws(OperationError) in
             try issued.issue(
                 cluster: cluster, addresses: addresses,
                 ca: ca.fingerprint, nowSeconds: seconds,
-                lifetimeSeconds: lifetimeSeconds, isForWitness: isForWitness)
+                lifetimeSeconds: lifetimeSeconds, isForWitness: isForWitness, invitation: invitation
+            )
+        }
+    }
+
+    /// Checks a site's request, and returns what its token was made for.
+    package func invitation(of request: SignedRequest, nowSeconds: UInt64) throws(TokenStore
+        .Refusal)
+        -> SiteInvitation
+    {
+        try tokens.withLock { issued throws(TokenStore.Refusal) in
+            try issued.invitation(of: request, nowSeconds: nowSeconds)
+        }
+    }
+
+    /// Uses up a checked request's token, unless it is a trial. The installation with this CA may
+    /// use it again, since its command may have been interrupted.
+    package func use(_ request: SignedRequest, by authority: String, isTrial: Bool)
+        throws(TokenStore.Refusal)
+    {
+        try tokens.withLock { issued throws(TokenStore.Refusal) in
+            try issued.use(request.tokenIdentifier, for: Array(authority.utf8), isTrial: isTrial)
         }
     }
 

@@ -35,9 +35,13 @@ package struct JoinToken: Equatable, Sendable {
 extension JoinToken {
     /// Parses a pasted token. Letter case and white space do not matter. Throws, with the remedy,
     /// if the text was cut or mistyped.
-    package init(_ text: String) throws(OperationError) {
+    ///
+    /// - Parameter command: the one that prints such tokens.
+    package init(_ text: String, from command: String = "pipamctl cluster token")
+        throws(OperationError)
+    {
         let compact = text.filter { !$0.isWhitespace }
-        let remedy = "copy the whole line that pipamctl cluster token printed"
+        let remedy = "copy the whole line that \(command) printed"
         guard compact.utf8.count <= Self.maximumCharacters,
             compact.lowercased().hasPrefix(Self.prefix)
         else { throw .refused(reason: "this is not a pipam token", remedy: remedy) }

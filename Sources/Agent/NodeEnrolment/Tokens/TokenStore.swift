@@ -14,6 +14,10 @@ package struct TokenStore: Sendable {
         case forged = "the request was not made with this token"
         /// The request names another cluster.
         case otherCluster = "the request is for another cluster"
+        /// The token is for a site.
+        case forSite = "the token is for a site; run pipamctl site join with it"
+        /// The token is for a single host.
+        case forHost = "the token is for a single host; pipamctl site invite makes one for a site"
         /// The token is for a witness, and the host is none.
         case notWitness = "the token is for a witness; set cluster.role = \"witness\" on that host"
     }
@@ -28,6 +32,8 @@ package struct TokenStore: Sendable {
         let expiresSeconds: UInt64
         /// Only a witness may join with it.
         let isForWitness: Bool
+        /// Set if a site may join with it.
+        let invitation: SiteInvitation?
         var failures = 0
         /// The digest of the one request that it was used for.
         var usedByRequestDigest: [UInt8]?
@@ -44,7 +50,7 @@ package struct TokenStore: Sendable {
     package mutating func issue(
         cluster: ClusterID, addresses: [MemberAddress], ca: CertificateFingerprint,
         nowSeconds: UInt64, lifetimeSeconds: UInt64 = JoinToken.lifetimeSeconds,
-        isForWitness: Bool = false
+        isForWitness: Bool = false, invitation: SiteInvitation? = nil
     ) throws(OperationError) -> JoinToken {
         dropExpired(nowSeconds)
         guard entries.count < Self.maximumValidTokens else {
@@ -65,7 +71,7 @@ package struct TokenStore: Sendable {
             secret: RandomOctets.make(JoinToken.secretOctets))
         entries[token.identifier] = Entry(
             cluster: cluster, hmacKey: token.hmacKey, expiresSeconds: token.expiresSeconds,
-            isForWitness: isForWitness)
+            isForWitness: isForWitness, invitation: invitation)
         return token
     }
 
@@ -74,22 +80,46 @@ package struct TokenStore: Sendable {
     package mutating func admit(
         _ request: AdmissionRequest, nowSeconds: UInt64
     ) throws(Refusal) {
-        dropExpired(nowSeconds)
-        guard var entry = entries[request.tokenIdentifier] else { throw .unknown }
-        guard request.hasValidHMAC(key: entry.hmacKey) else {
-            entry.failures += 1
-            entries[request.tokenIdentifier] =
-                entry.failures < Self.maximumFailures ? entry : nil
-            throw .forged
-        }
+        let entry = try entry(request.tokenIdentifier, nowSeconds, isSigned: request.hasValidHMAC)
+        guard entry.invitation == nil else { throw .forSite }
         guard request.uri.cluster == entry.cluster else { throw .otherCluster }
         guard !entry.isForWitness || request.role == .witness else { throw .notWitness }
-        let digest = SHA256Digest.of(request.octets)
-        guard entry.usedByRequestDigest == nil || entry.usedByRequestDigest == digest else {
+        try use(request.tokenIdentifier, for: request.octets)
+    }
+
+    /// Checks a site's request, and returns what its token was made for. The token stays valid.
+    mutating func invitation(of request: SignedRequest, nowSeconds: UInt64) throws(Refusal)
+        -> SiteInvitation
+    {
+        let entry = try entry(request.tokenIdentifier, nowSeconds, isSigned: request.hasValidHMAC)
+        guard let invitation = entry.invitation else { throw .forHost }
+        return invitation
+    }
+
+    /// Ties a token to whatever these octets identify. Throws if it is tied to something else.
+    mutating func use(_ identifier: [UInt8], for user: [UInt8], isTrial: Bool = false)
+        throws(Refusal)
+    {
+        let digest = SHA256Digest.of(user)
+        guard let entry = entries[identifier], (entry.usedByRequestDigest ?? digest) == digest
+        else {
             throw .unknown
         }
-        entry.usedByRequestDigest = digest
-        entries[request.tokenIdentifier] = entry
+        if !isTrial { entries[identifier]?.usedByRequestDigest = digest }
+    }
+
+    /// The entry of a token with whose key a request was signed.
+    private mutating func entry(
+        _ identifier: [UInt8], _ nowSeconds: UInt64, isSigned: (_ key: [UInt8]) -> Bool
+    ) throws(Refusal) -> Entry {
+        dropExpired(nowSeconds)
+        guard var entry = entries[identifier] else { throw .unknown }
+        guard isSigned(entry.hmacKey) else {
+            entry.failures += 1
+            entries[identifier] = entry.failures < Self.maximumFailures ? entry : nil
+            throw .forged
+        }
+        return entry
     }
 
     private mutating func dropExpired(_ nowSeconds: UInt64) {

@@ -23,6 +23,7 @@ struct RestoreOperations: Sendable {
     var routes: [Route] { [Route(BackupAPI.restore, restore)] }
 
     func restore(_ request: RestoreRequest) async throws(ControlError) -> RestoreAnswer {
+        try await store.requireHome(to: "restore a backup")
         try await store.catchUp()
         let content = try BackupFile.content(of: request.text)
         let backup = content.state
@@ -30,7 +31,7 @@ struct RestoreOperations: Sendable {
         let (cluster, refusal, settings, members) = await store.read { state in
             (
                 state.cluster, state.refusal(ofRestoring: backup), state.settings,
-                state.members.count
+                state.members(at: state.sites.home).count
             )
         }
         guard let cluster else {

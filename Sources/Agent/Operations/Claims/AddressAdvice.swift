@@ -33,13 +33,14 @@ package struct AddressAdvice: Sendable {
 
     /// Collects the advice for the network `pool`.
     /// - Parameter routers: all routers that this host knows, in any network.
-    /// - Parameter host: this host's name.
+    /// - Parameter host: this host.
+    /// - Parameter site: the one whose bridges count.
     package init(
         _ pool: ClaimPool, knowing routers: [IPAddress], file: LocalNetworkSettings,
-        on host: String,
+        on host: HostID, at site: SiteID,
         in state: borrowing ReplicatedState
     ) {
-        let networks = NetworkResolver(copy state, file: file)
+        let networks = NetworkResolver(copy state, file: file).at(site)
         known = networks[pool]
         naming = state.settings.naming
         canAmend = known.source != .seen || !known.ports.isEmpty
@@ -48,7 +49,8 @@ package struct AddressAdvice: Sendable {
         let question = NICProposal.Question(
             known, gateway: gateway, networks: networks, in: copy state)
         proposal = NICProposal(question, in: copy state)
-        cutsOffHost = proposal.cutsOff(host, amongHosts: state.links.count)
+        cutsOffHost = proposal.cutsOff(
+            host.site == site ? host.name : "", amongHosts: networks.links.count)
         let local = known.values(from: [.foreman])
         range = local.ranges.first
         let unused = (near + local.gateways + local.nameServers).filter {
@@ -122,7 +124,8 @@ package struct AddressAdvice: Sendable {
     func unknownPool(in state: ReplicatedState, mayRead: Bool) -> ControlError? {
         let pool = known.network.pool
         let conflict = AddressConflict(.unknownPool)
-        if let zone = state.sdnLayout.zoneWithDHCP(of: known.network) {
+        let layouts = state.sites.all.map(state.sdn.layout)
+        if let zone = layouts.compactMap({ $0.zoneWithDHCP(of: known.network) }).first {
             // Without a range, Proxmox gives a new guest the lowest address that its IPAM lacks.
             return .addressConflict(
                 "the SDN zone \(zone.name) has DHCP and \(pool) has no DHCP range, so Proxmox may "

@@ -26,15 +26,20 @@ extension ClaimOperations {
     /// Throws for a token that may not attach guests to the network.
     func admitToken(to pool: ClaimPool) async throws(ControlError) {
         guard RemoteCaller.current?.user.hasToken ?? false else { return }
-        let known = await store.read { $0.networks.configured(pool) }
+        let site = store.site
+        let (known, isFirst) = await store.read { state in
+            let networks = state.networks.at(site)
+            return (networks.local(networks.configured(pool)), site == state.sites.first)
+        }
         let network = known.network
         guard !network.bridges.isEmpty else {
             throw .notPermitted(
                 "no bridge is declared for \(pool), so no token may claim there",
-                remedy: "as root on a host, run \(known.setCommand) --bridge BRIDGE")
+                remedy: "as root on a host, run \(known.setCommand) --bridge "
+                    + (isFirst ? SiteID.lone : site).qualifying("BRIDGE"))
         }
         let tags = await store.read { state in
-            network.bridges.map { state.networks.tag(for: network.vlan, on: $0) }
+            network.bridges.map { state.networks.at(site).tag(for: network.vlan, on: $0) }
         }
         // Only a declared VLAN counts: a tenant could show the network in one of its own.
         let declared = network.vlan.map { "/\($0.number)" } ?? ""

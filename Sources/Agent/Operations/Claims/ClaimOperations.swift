@@ -13,7 +13,7 @@ struct ClaimOperations: Sendable {
     private static let serverDeadline = Duration.seconds(5)
 
     /// How a claim is made.
-    struct Terms {
+    struct Terms: Codable {
         var isDryRun = false
         /// Whether the claim may get a device's address.
         var allowsDevice = false
@@ -61,6 +61,11 @@ struct ClaimOperations: Sendable {
         let pool = await present(named, for: key)
         let user = RemoteCaller.current.flatMap { $0.user.hasToken ? $0.user.name : nil }
         let site = try await store.site(named: request.site)
+        guard site == store.site || user == nil else {
+            throw .notPermitted(
+                "a token of \(store.site) claims addresses only for that site",
+                remedy: "send the request to a host of \(site), with a token of its Proxmox")
+        }
         let guest = claimedGuest(of: request, at: site)
         let follows = request.followGuest ?? (user != nil || request.id != nil || guest != nil)
         var claim = ClaimRequest(
@@ -84,7 +89,8 @@ struct ClaimOperations: Sendable {
 
     /// Claims an address once the caller's rights have been checked.
     func grant(_ wanted: ClaimRequest, _ terms: Terms) async throws(ControlError) -> AddressAnswer {
-        let advice = await advice(in: wanted.pool)
+        if let answer = try await grantAtHome(wanted, terms) { return answer }
+        let advice = await advice(in: wanted.pool, at: wanted.site)
         let former = await store.read { $0.endedClaim(of: wanted.key, in: wanted.pool) }
         let (receipt, device) = try await claimAvoidingDevices(
             advice.narrowing(wanted), terms, advice)
@@ -105,9 +111,13 @@ struct ClaimOperations: Sendable {
             claim, index: receipt.index, time: store.clock(), advice, warnings: warnings)
     }
 
-    func advice(in pool: ClaimPool) async -> AddressAdvice {
-        await store.read { [routers = network.routers(), file = files.networkFile] state in
-            AddressAdvice(pool, knowing: routers, file: file, on: peers.nodeName, in: state)
+    /// - Parameter site: the one whose bridges count; by default this host's.
+    func advice(in pool: ClaimPool, at site: SiteID = .lone) async -> AddressAdvice {
+        let site = site == .lone ? store.site : site
+        let host = HostID(peers.nodeName, usual: store.site)
+        let routers = site == host.site ? network.routers() : []
+        return await store.read { [file = files.networkFile] state in
+            AddressAdvice(pool, knowing: routers, file: file, on: host, at: site, in: state)
         }
     }
 

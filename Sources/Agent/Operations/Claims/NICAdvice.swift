@@ -22,8 +22,8 @@ extension NICProposal.Question {
             gateway.map {
                 !state.addressTable.isOnProxmox(ScopedAddress($0, in: pool.routingDomain))
             } ?? false
-        hosts = state.links.sorted { $0.key < $1.key }.map(\.value)
-        hasAllHosts = state.hosts.allSatisfy { state.links[$0.id] != nil }
+        hosts = networks.links.map(\.value)
+        hasAllHosts = networks.hosts.allSatisfy { state.links[$0.id] != nil }
     }
 }
 

@@ -22,10 +22,11 @@ struct JoinOperations: Sendable {
         _ request: ClusterTokenRequest
     ) async throws(ControlError) -> ClusterTokenAnswer {
         let (cluster, _) = try peers.member()
+        try await store.requireHome(to: "let a host join by a token")
         let now = store.clock()
         let own = cluster.identity.node
         let addresses = await store.read { state in
-            Self.addresses(of: state.memberList, from: own)
+            Self.addresses(of: state.members(at: state.sites.home), from: own)
         }
         do {
             let token = try cluster.enrolment.issueToken(

@@ -3,6 +3,7 @@ import ClusterState
 import Consensus
 import Control
 import ControlServing
+import Inventory
 import NodeEnrolment
 import StateStorage
 
@@ -73,6 +74,12 @@ struct MemberOperations: Sendable {
             learners: view.list.count { !$0.isVoter })
     }
 
+    /// On the leader: removes a member that has no vote.
+    func drop(_ member: Member) async throws(ControlError) {
+        guard let id = ReplicaID(member.replica) else { return }
+        try await change(.remove(id), try peers.member().1.host) { $0.members[member.node] == nil }
+    }
+
     func leave(
         _ request: ClusterLeaveRequest
     ) async throws(ControlError) -> MembershipAnswer {
@@ -112,7 +119,8 @@ struct MemberOperations: Sendable {
         }
     }
 
-    func replace(_ name: String) async throws(ControlError) -> ClusterReplaceAnswer {
+    func replace(_ text: String) async throws(ControlError) -> ClusterReplaceAnswer {
+        let name = HostID(text, usual: store.site).description
         let before = await store.read { ClusterFacts($0) }
         guard let old = before.list.first(where: { $0.name == name && $0.successor == nil })
         else {
@@ -215,7 +223,7 @@ struct MemberOperations: Sendable {
     /// majority without the member called `lost`.
     private func withRecoveryRemedy(_ error: ControlError, lost: String) async -> ControlError {
         let facts = await store.read { ClusterFacts($0) }
-        guard let member = facts.members(called: lost).first, member.isVoter,
+        guard let member = facts.members(called: lost, at: store.site).first, member.isVoter,
             member.node != cluster?.identity.node, facts.list.count(where: \.isVoter) <= 2,
             await store.stateStore.obstacle == nil
         else { return error }
@@ -258,7 +266,7 @@ struct MemberOperations: Sendable {
     }
 
     private func member(called text: String) async throws(ControlError) -> Member {
-        let found = await store.read { ClusterFacts($0).members(called: text) }
+        let found = await store.read { ClusterFacts($0).members(called: text, at: store.site) }
         guard let member = found.first else {
             throw .notFound(
                 "no member is called \(text)", remedy: "pipamctl cluster members lists the names")

@@ -150,7 +150,8 @@ struct GuestView {
             return "the guest's own host name"
         }
         let reported = guest.hostName.flatMap { HostLabel($0.prefix { $0 != "." }) }
-        if state.settings.naming.usesHostNames, reported?.text != guest.name?.asciiLowercased,
+        if state.settings.naming.rules(at: guest.id.site).usesHostNames,
+            reported?.text != guest.name?.asciiLowercased,
             let reported, GivenName.label(reported).gives(name)
         {
             return "the guest's own host name"

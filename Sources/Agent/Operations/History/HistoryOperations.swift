@@ -132,7 +132,7 @@ extension HistorySubject {
         let entries = isShort && guests.isEmpty ? name.entries(in: state) : []
         let whole = entries.compactMap(\.name).filter(name.matches).min()
         self.init(
-            text, guests: guests.map(\.vmid), whole: whole?.description, home: state.sites.home)
+            text, guests: guests.map(\.vmid), whole: whole?.description, home: state.sites.first)
     }
 }
 

@@ -106,7 +106,8 @@ extension AddedNetwork {
 
     /// Validates bridge names, since they become parts of Proxmox's ACL paths.
     private static func bridges(_ texts: [String]) throws(ControlError) -> [String] {
-        guard let wrong = texts.first(where: { RoutingDomain($0) == nil }) else { return texts }
+        let wrong = texts.first { RoutingDomain(HostID($0, usual: .lone).name) == nil }
+        guard let wrong else { return texts }
         throw .invalid(
             "\"\(wrong)\" is not the name of a bridge",
             remedy: "give it as Proxmox has it, such as vmbr0")

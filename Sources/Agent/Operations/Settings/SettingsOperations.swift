@@ -22,6 +22,7 @@ struct SettingsOperations: Sendable {
     }
 
     func difference() async throws(ControlError) -> ConfigDifferenceAnswer {
+        try await store.requireHome(to: "compare its file with the settings in force")
         let (file, settings) = try ownSettings()
         let view = await store.read { SettingsView($0) }
         return ConfigDifferenceAnswer(
@@ -32,6 +33,7 @@ struct SettingsOperations: Sendable {
     }
 
     func apply() async throws(ControlError) -> ConfigApplyAnswer {
+        try await store.requireHome(to: "apply its file to all sites")
         let (_, whole) = try ownSettings()
         let view = await store.read { SettingsView($0) }
         let settings = view.rules.compatibleSettings(whole)
@@ -72,6 +74,10 @@ struct SettingsOperations: Sendable {
     }
 
     func previewSetup(_ draft: SetupDraft) async throws(ControlError) -> SetupPreview {
+        // The file of another site than home decides no domain and no network.
+        guard await store.read(\.sites.home) == store.site else {
+            return SetupPreview(arrival: .whole)
+        }
         let path = try ownSettings().file
         let configuration: Configuration
         do {
@@ -138,7 +144,7 @@ private struct SettingsView: Sendable {
         let pending = state.pendingSettings
         latestVersion = pending?.version ?? version
         settings = state.fileSettings
-        pendingSettings = pending?.settings.withoutAddedNetworks
+        pendingSettings = pending?.settings.filePart
         held = HeldSettings(in: state)
     }
 }

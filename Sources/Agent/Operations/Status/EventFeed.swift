@@ -148,7 +148,7 @@ package struct EventFeed: Sendable {
         case .adopt(.request): [("a host asked for the leader's state", nil)]
         case .adopt(.finish): [("every host has the leader's state", nil)]
         case .restoreBackup: [("a backup restored", nil)]
-        case .addSite(let addition): [("site \(addition.site) added", nil)]
+        case .addSite, .changeSite: body.siteEvent.map { [("\($0.subject) \($0.what)", nil)] } ?? []
         case .turnClockBack: [("the cluster's time set back", nil)]
         }
     }

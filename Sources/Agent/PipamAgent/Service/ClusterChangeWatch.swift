@@ -8,7 +8,8 @@ import Problems
 import ServiceLifecycle
 import Threads
 
-/// Ends the agent once its host has joined a Proxmox cluster that has a pipam cluster already.
+/// Ends the agent once its host has joined a Proxmox cluster that has a pipam cluster already,
+/// or its site has joined or left a cluster.
 /// Otherwise two clusters would answer for one zone. See `FormerCluster` for what follows. A host
 /// that stays with its fellow members reports a problem instead.
 struct ClusterChangeWatch: Service {
@@ -27,6 +28,12 @@ struct ClusterChangeWatch: Service {
     /// Throws if this host has come to another cluster's file system, and so to its settings.
     func check() throws(ClusterChanged) {
         let configuration = cluster.configuration
+        if let own = cluster.current?.cluster,
+            let place = ClusterDirectory.configured(configuration.cluster.directory),
+            let next = FormerCluster.successor(of: own, in: place)
+        {
+            throw ClusterChanged(cluster: next, isBySite: true)
+        }
         guard let own = cluster.current?.cluster,
             let named = FormerCluster.sharedClusterID(for: configuration), named != own,
             let place = ClusterDirectory.configured(configuration.cluster.directory)
@@ -44,9 +51,12 @@ struct ClusterChangeWatch: Service {
 /// Ends the agent, so that it is enrolled and started again.
 struct ClusterChanged: Error, CustomStringConvertible {
     let cluster: ClusterID
+    var isBySite = false
 
     var description: String {
-        "this host has joined a Proxmox cluster whose hosts are in the cluster \(cluster); it "
-            + "joins them at the next start, after pipam enroll"
+        (isBySite
+            ? "the hosts of this site go on in the cluster \(cluster)"
+            : "this host has joined a Proxmox cluster whose hosts are in the cluster \(cluster)")
+            + "; it joins them at the next start, after pipam enroll"
     }
 }

@@ -93,9 +93,14 @@ struct FormerRecords {
             let start = "\(set.key.owner) \(set.ttlSeconds) IN \(set.key.type)"
             return set.presentations.map { "\(start) \($0)\n" }
         }
-        // `pipam reset` has said what becomes of the state.
-        let isReset = FileContent.exists("\(folder)/\(FormerCluster.resetMarkerName)")
-        let cause = isReset ? "pipam reset" : "this host joined a Proxmox cluster"
+        // `pipam reset` or `pipamctl site` has said what becomes of the state.
+        let marker = try? FileContent(
+            path: "\(folder)/\(FormerCluster.resetMarkerName)", maximumOctets: 64)
+        let isReset = marker != nil
+        let cause =
+            marker?.octets == Array(ResetJournal.Cause.site.rawValue.utf8)
+            ? "this site joined or left"
+            : isReset ? "pipam reset" : "this host joined a Proxmox cluster"
         if !lines.isEmpty, !isReset {
             try directory.replace(Self.listName, with: Array(lines.joined().utf8))
         }

@@ -32,6 +32,14 @@ package struct ControlStore: Sendable {
                 : "give one of these: \(sites.all.map(\.name).joined(separator: " "))")
     }
 
+    /// Throws at another site than home, whose hosts alone have the settings that count.
+    package func requireHome(to what: String) async throws(ControlError) {
+        let home = await read(\.sites.home)
+        guard site != home else { return }
+        throw .conflict(
+            "\(site) is not home, so it cannot \(what)", remedy: "run this on a host of \(home)")
+    }
+
     /// The request with the site of its guest, also if it named none.
     package func withSite<Request: GuestRequest>(_ request: Request) async throws(ControlError)
         -> Request

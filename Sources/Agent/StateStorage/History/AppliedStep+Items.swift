@@ -90,7 +90,7 @@ extension AppliedStep {
             .requestJoin, .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords,
             .importZone, .removeZone, .reverseZone, .publishZone, .unsignZone, .keepSecret,
             .shareSecret, .hideGuest, .restoreState, .allocate, .stageBackup, .restoreBackup,
-            .changeNetwork, .edit, .keyed, .addSite:
+            .changeNetwork, .edit, .keyed, .addSite, .changeSite:
             "asked for"
         }
     }
@@ -122,8 +122,10 @@ extension AppliedStep {
         case .approve, .releaseBrake, .pausePublishing, .restoreState, .allowReplacement,
             .raiseLevel, .turnClockBack, .settleTransfers:
             [clusterItem(origin)].compactMap(\.self)
-        case .addSite(let addition):
-            [HistoryItem(origin, .init(.site), "site \(addition.site)", to: ["added"])]
+        case .addSite, .changeSite:
+            command.body.siteEvent.map {
+                [HistoryItem(origin, .init(.site), $0.subject, to: [$0.what])]
+            } ?? []
         case .restoreBackup:
             [HistoryItem(origin, .init(.restore), "backup", to: ["restored"])]
                 + settingItems(origin)

@@ -83,7 +83,7 @@ struct CommandContext: Sendable {
             .reportDevices, .reportResolver, .settleTransfers,
             .reportLinks, .keepMarks, .forgetProvider, .provisionRecord, .reserveAddress,
             .freeAddress, .allocate, .stageBackup, .edit(.entries), .edit(.mute),
-            .edit(.resolver), .turnClockBack, .keyed, .adopt, .addSite:
+            .edit(.resolver), .turnClockBack, .keyed, .adopt, .addSite, .changeSite:
             break
         }
     }

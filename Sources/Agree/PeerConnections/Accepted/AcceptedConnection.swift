@@ -262,6 +262,9 @@ final class AcceptedConnection: ChannelInboundHandler {
         guard let replica = hub.member(own) else {
             return hello.purpose == .request ? nil : (.membership, "it is not a member")
         }
+        guard let certificate, hub.accepts(certificate, as: own) else {
+            return (.authority, "its certificate is from the CA of another site")
+        }
         if hello.replica != replica, hello.purpose != .request {
             return (.identity, "it says that it is another replica")
         }
@@ -317,7 +320,12 @@ final class AcceptedConnection: ChannelInboundHandler {
         if let member {
             caller = .member(member, identity: identity)
         } else {
-            caller = .certified(identity: identity)
+            caller =
+                switch certificate.flatMap(hub.tls.issuer) {
+                case .ownSite: .certified(identity: identity)
+                case .site(let name): .certified(identity: identity, site: name)
+                case .removedSite, nil: .removed
+                }
             guard openRequests == 0 else {
                 return refuse(.overload, "only one request at a time is allowed")
             }

@@ -40,6 +40,7 @@ final class DialledConnection: ChannelInboundHandler {
     private let idleTimeout: TimeAmount
     private let log: PeerLog
     private var events: Events
+    private let isTrusted: (Certificate) -> Bool
     private var state = State.shakingHands
     private var context: ChannelHandlerContext?
     private var reader = FrameReader()
@@ -52,7 +53,12 @@ final class DialledConnection: ChannelInboundHandler {
     /// The number given to the most recent request.
     private var lastRequest: UInt32 = 0
 
-    init(target: Target, hello: Hello, limits: PeerLimits, log: PeerLog, events: Events) {
+    /// - Parameter isTrusted: whether a certificate's CA may vouch for the target.
+    init(
+        target: Target, hello: Hello, limits: PeerLimits, log: PeerLog, events: Events,
+        isTrusted: @escaping (Certificate) -> Bool
+    ) {
+        self.isTrusted = isTrusted
         self.target = target
         self.hello = hello
         self.limits = limits
@@ -178,6 +184,9 @@ final class DialledConnection: ChannelInboundHandler {
         guard let certificate = peer.certificate, certificate.uris == [target.identity] else {
             let shown = peer.certificate?.uris.first ?? "nobody"
             return refuse(.identity, "it is \(shown), not \(target.identity)")
+        }
+        guard isTrusted(certificate) else {
+            return refuse(.authority, "its certificate is from the CA of another site")
         }
         state = .greeting
         let frame = ByteBuffer(frame: .hello, hello.encoded())

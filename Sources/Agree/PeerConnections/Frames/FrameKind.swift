@@ -35,7 +35,8 @@ enum FrameKind: UInt8, CaseIterable {
         case .chunk: 256 * 1024
         case .stored: 1
         case .ping, .pong, .end: 0
-        case .join: 16 * 1024
+        // A site sends its guests.
+        case .join: FrameHeader.maximumOctets
         case .joinAnswer: 64 * 1024
         }
     }

@@ -6,7 +6,7 @@ package import OpenSSL
 /// Asks a cluster to let this host join, with nothing but a token.
 package enum PeerJoin {
     /// Sends a join request to the addresses in turn until one answers. The server's certificate
-    /// must come from the CA with this fingerprint. The request has at most 16 KiB, and the answer
+    /// must come from the CA with this fingerprint. The request has at most 1 MiB, and the answer
     /// at most 64 KiB.
     package static func ask(
         addresses: [String], ca: CertificateFingerprint, within timeout: Duration,

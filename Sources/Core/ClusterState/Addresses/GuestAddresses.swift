@@ -82,7 +82,8 @@ struct GuestAddresses: Sendable {
             for gateway in interface.gateways {
                 gatewayCounts.add(change, to: ScopedAddress(gateway, in: interface.routingDomain))
             }
-            for sighting in interface.networkSightings {
+            for var sighting in interface.networkSightings {
+                sighting.site = guest.id.site
                 networkSightingCounts.add(change, to: sighting)
             }
         }

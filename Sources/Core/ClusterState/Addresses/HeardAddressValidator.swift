@@ -224,6 +224,6 @@ extension ReplicatedState {
     package func mayCaptureTraffic(of vmid: VMID) -> Bool {
         guard let entry = guest(numbered: vmid) else { return false }
         return entry.hiding == nil && !entry.guest.settings.isIgnored
-            && settings.naming.filter.objection(to: entry.guest) == nil
+            && settings.naming.objection(to: entry.guest) == nil
     }
 }

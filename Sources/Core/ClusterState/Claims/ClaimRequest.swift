@@ -187,7 +187,7 @@ package struct ClaimAction: Hashable, Sendable {
 package struct Claim: Hashable, Sendable {
     /// The network in which the address was last requested.
     package internal(set) var pool: ClaimPool
-    package let key: ClaimKey
+    package internal(set) var key: ClaimKey
     package let address: IPAddress
     /// The log index of the command that granted the claim.
     package let grantedAtIndex: UInt64

@@ -53,6 +53,9 @@ extension ReplicatedState {
             let address = IPv6Address(high: network.high, low: mac.modifiedEUI64)
             return firstAvailable(of: [.v6(address)], for: request)
         case .sequential, .random:
+            if request.range == nil, configuredNetworks.needsRange(request.pool) {
+                return .failure(.subnetFull(.sharedPool(request.pool)))
+            }
             let found =
                 if let chosen = request.chosen {
                     chosen.address(for: request, in: self)

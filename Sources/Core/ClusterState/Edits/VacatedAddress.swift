@@ -30,14 +30,21 @@ package struct VacatedAddress {
 
     /// The ended claim that remembers the address; `nil` if an active claim holds it.
     func endedClaim(in state: ReplicatedState) -> Claim? {
+        state.endedClaim(remembering: address, as: key)
+    }
+}
+
+extension ReplicatedState {
+    /// An ended claim by which an address is given out last; `nil` if an active claim holds it.
+    func endedClaim(remembering address: ScopedAddress, as key: ClaimKey) -> Claim? {
         // Claims look for ended ones by address, so any prefix around it will do.
         let length = address.address.family.usualPrefixLength
-        guard state.claim(on: address) == nil,
+        guard claim(on: address) == nil,
             let prefix = InterfaceAddress(address.address, prefixLength: length)?.network
         else { return nil }
         return Claim(
             pool: ClaimPool(prefix, in: address.routingDomain), key: key, address: address.address,
-            grantedAtIndex: state.index, grantedAtSeconds: state.clockSeconds,
-            expiresAtSeconds: state.clockSeconds, site: state.sites.home)
+            grantedAtIndex: index, grantedAtSeconds: clockSeconds, expiresAtSeconds: clockSeconds,
+            site: sites.home)
     }
 }

@@ -221,3 +221,14 @@ extension Claim {
     /// The hash of the encoded claim.
     var digest: Digest128 { Digest128(hashing: Wire.encode(message)) }
 }
+
+extension ClaimRequest {
+    /// Reads what `octets` has written on another host.
+    package init(octets: [UInt8]) throws(ClusterStateError) {
+        let message: MessageClaimAddress = try Wire.decode(octets, "a claim")
+        try self.init(message)
+    }
+
+    /// The request as it is sent to another host.
+    package var octets: [UInt8] { Wire.encode(message) }
+}

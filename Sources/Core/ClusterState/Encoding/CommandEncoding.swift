@@ -100,7 +100,7 @@ extension Command.Body {
             .reportDevices, .reportResolver,
             .forgetProvider, .provisionRecord, .reserveAddress, .freeAddress, .allocateAddress,
             .stageBackup, .restoreBackup, .turnClockBack, .changeNetwork, .edit, .keyed, .adopt,
-            .addSite:
+            .addSite, .changeSite:
             self = try Self(later: message)
         }
     }
@@ -136,6 +136,7 @@ extension Command.Body {
             self = .restoreBackup(message.number, parts: message.parts)
         case .adopt(let message): self = .adopt(Adoption(message))
         case .addSite(let message): self = .addSite(try SiteAddition(message))
+        case .changeSite(let message): self = .changeSite(try SiteChange(message))
         case .turnClockBack: self = .turnClockBack
         case .changeNetwork(let message): self = .changeNetwork(try NetworkChange(message))
         case .edit(let message):
@@ -198,7 +199,7 @@ extension Command.Body {
             return zoneMessage
         case .markGuestsPending, .recordGuests, .reportLinks, .hideGuest, .restoreState, .keepMarks,
             .reportDevices, .reportResolver, .forgetProvider, .allocate, .stageBackup,
-            .restoreBackup, .adopt, .addSite,
+            .restoreBackup, .adopt, .addSite, .changeSite,
             .turnClockBack, .changeNetwork, .edit, .keyed, .provisionRecord, .reserveAddress,
             .freeAddress:
             return remainingMessage
@@ -289,6 +290,7 @@ extension Command.Body {
                 })
         case .adopt(let step): return .adopt(step.message)
         case .addSite(let addition): return .addSite(addition.message)
+        case .changeSite(let change): return .changeSite(change.message)
         case .turnClockBack: return .turnClockBack(MessageTurnClockBack())
         case .changeNetwork(let change): return .changeNetwork(change.message)
         case .edit(let edit): return .edit(edit.message)

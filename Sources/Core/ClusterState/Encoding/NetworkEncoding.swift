@@ -45,6 +45,7 @@ extension AddedNetwork {
             names = .inDomain(try FieldReading.name(message.domain, "added_network.domain"))
         }
         network.isAmendment = message.isAmendment
+        isShared = message.isShared
         network.probes = message.hasProbes ? message.probes : nil
         if message.hasReplacedPrefix {
             replacedPrefix = try FieldReading.network(
@@ -58,6 +59,7 @@ extension AddedNetwork {
         message.isUnnamed = names == .leftOut
         if case .inDomain(let domain) = names { message.domain = domain.description }
         message.isAmendment = network.isAmendment
+        message.isShared = isShared
         if let probes = network.probes { message.probes = probes }
         if let replacedPrefix { message.replacedPrefix = replacedPrefix.description }
         return message

@@ -15,6 +15,10 @@ extension ClusterSettings {
         naming.inheritsIPv4Names = message.hasInheritsIpv4Names ? message.inheritsIpv4Names : nil
         naming.usesHostNames = message.usesHostNames
         naming.filter = GuestFilter(message.guests)
+        for rules in message.sites {
+            let site = try FieldReading.require(SiteID(rules.site), "settings.sites")
+            naming.sites[site] = try SiteRules(rules)
+        }
         naming.selection.skipped = try FieldReading.networks(message.skipped, "settings.skipped")
         naming.selection.translations = try message.translations.map(
             SelectionRules.Translation.init)
@@ -57,6 +61,7 @@ extension ClusterSettings {
         message.withdrawsStopped = naming.withdrawsStopped
         if let inherits = naming.inheritsIPv4Names { message.inheritsIpv4Names = inherits }
         message.usesHostNames = naming.usesHostNames
+        message.sites = naming.sites.sorted { $0.key < $1.key }.map { $1.message(for: $0) }
         message.skipped = naming.selection.skipped.map(\.description)
         message.translations = naming.selection.translations.map(\.message)
         message.reverseNetworks = reverseNetworks.map(\.description)

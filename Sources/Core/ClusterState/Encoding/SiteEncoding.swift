@@ -14,13 +14,166 @@ extension SiteAddition {
         self.init(
             try FieldReading.require(SiteID(message.site), "add_site.site"),
             beside: try FieldReading.require(SiteID(message.home), "add_site.home"))
+        homeAuthorities = message.homeAuthorities
+        content = try SiteContent(message.content)
+        networks = try message.networks.map(NetworkChange.init)
+        separatePorts = message.separatePorts
     }
 
     var message: MessageAddSite {
         .with {
             $0.site = site.name
             $0.home = home.name
+            $0.homeAuthorities = homeAuthorities
+            $0.content = content.message
+            $0.networks = networks.map(\.message)
+            $0.separatePorts = separatePorts
         }
+    }
+}
+
+extension SiteContent {
+    /// Reads what `octets` has written at another site.
+    package init(octets: [UInt8]) throws(ClusterStateError) {
+        let message: MessageSiteContent = try Wire.decode(octets, "the site's data")
+        try self.init(message)
+    }
+
+    /// The content as it is sent to home.
+    package var octets: [UInt8] { Wire.encode(message) }
+
+    fileprivate init(_ message: MessageSiteContent) throws(ClusterStateError) {
+        self.init()
+        authorities = message.authorities
+        rules = try SiteRules(message.rules)
+        hosts = try message.hosts.map(Host.init)
+        guests = try message.guests.map(GuestReport.init)
+    }
+
+    fileprivate var message: MessageSiteContent {
+        .with {
+            $0.authorities = authorities
+            $0.rules = rules.message(for: .lone)
+            $0.hosts = hosts.map(\.message)
+            $0.guests = guests.map(\.message)
+        }
+    }
+}
+
+extension SiteRules {
+    init(_ message: MessageSiteRules) throws(ClusterStateError) {
+        self.init()
+        filter = GuestFilter(message.guests)
+        mappings = try message.mappings.map(NamingPolicy.Mapping.init)
+        skipped = try FieldReading.networks(message.skipped, "site_rules.skipped")
+        withdrawsStopped = message.withdrawsStopped
+        usesHostNames = message.usesHostNames
+    }
+
+    func message(for site: SiteID) -> MessageSiteRules {
+        .with {
+            $0.site = site.name
+            $0.guests = filter.message
+            $0.mappings = mappings.map(\.message)
+            $0.skipped = skipped.map(\.description)
+            $0.withdrawsStopped = withdrawsStopped
+            $0.usesHostNames = usesHostNames
+        }
+    }
+}
+
+extension SiteChange {
+    init(_ message: MessageChangeSite) throws(ClusterStateError) {
+        let site = try SiteID(field: message.site, "change_site.site")
+        switch message.change {
+        case .remove: self = .remove(site)
+        case .rules(let rules): self = .rules(site, try SiteRules(rules))
+        case .logins(let number): self = .logins(site, try Site.Logins(field: number))
+        case .attendance(let attendance): self = .attendance(site, SiteAttendance(attendance))
+        case .closedUntilSeconds(let seconds): self = .close(untilSeconds: seconds)
+        case nil: throw .unknownCommand
+        }
+    }
+
+    var message: MessageChangeSite {
+        var message = MessageChangeSite()
+        message.site = site?.name ?? ""
+        message.change =
+            switch self {
+            case .remove: .remove(true)
+            case .rules(_, let rules): .rules(rules.message(for: .lone))
+            case .logins(_, let logins): .logins(logins.rawValue)
+            case .attendance(_, let attendance): .attendance(attendance.message)
+            case .close(let seconds): .closedUntilSeconds(seconds)
+            }
+        return message
+    }
+}
+
+extension Site.Logins {
+    fileprivate init(field: UInt32) throws(ClusterStateError) {
+        self = try FieldReading.require(Self(rawValue: field), "site.logins")
+    }
+}
+
+extension SiteAttendance {
+    fileprivate init(_ message: MessageSiteAttendance) {
+        self.init()
+        reporter = message.hasReporter ? NodeID(message.reporter) : nil
+        silentHosts = message.silentHosts
+        silentSinceSeconds = message.hasSilentSinceSeconds ? message.silentSinceSeconds : nil
+        isAway = message.isAway
+    }
+
+    fileprivate var message: MessageSiteAttendance {
+        .with {
+            if let reporter { $0.reporter = reporter.message }
+            $0.silentHosts = silentHosts
+            if let silentSinceSeconds { $0.silentSinceSeconds = silentSinceSeconds }
+            $0.isAway = isAway
+        }
+    }
+}
+
+extension Site {
+    fileprivate init(_ message: MessageSiteDetails) throws(ClusterStateError) {
+        self.init(
+            authorities: message.authorities, logins: try Logins(field: message.logins),
+            attendance: SiteAttendance(message.attendance), separatePorts: message.separatePorts,
+            routingDomain: try FieldReading.routingDomain(
+                message.routingDomain, "site.routing_domain"))
+    }
+
+    fileprivate var message: MessageSiteDetails {
+        .with {
+            $0.authorities = authorities
+            $0.logins = logins.rawValue
+            $0.attendance = attendance.message
+            $0.separatePorts = separatePorts
+            $0.routingDomain = routingDomain.fieldText
+        }
+    }
+}
+
+extension SiteTable {
+    /// Reads home and what concerns all sites. The other sites have records of their own.
+    init(_ header: MessageSnapshotHeader) throws(ClusterStateError) {
+        self.init()
+        home = try SiteID(field: header.homeSite, "snapshot.home_site")
+        homeDetails = try Site(header.homeDetails)
+        if header.hasFirstSite {
+            formerHome = try FieldReading.require(SiteID(header.firstSite), "snapshot.first_site")
+        }
+        formerAuthorities = header.formerAuthorities
+        closedUntilSeconds = header.closedUntilSeconds
+    }
+
+    func write(to header: inout MessageSnapshotHeader) {
+        header.homeSite = home.name
+        if homeDetails != Site() { header.homeDetails = homeDetails.message }
+        if let formerHome { header.firstSite = formerHome.name }
+        header.formerAuthorities = formerAuthorities
+        header.closedUntilSeconds = closedUntilSeconds
     }
 }
 
@@ -32,6 +185,7 @@ extension ReplicatedState {
             message.name = site.name
             message.sdn = sdn.publishing(at: site).message
             if let whole = sdn.fullChange(at: site) { message.sdnNetworks = whole.message }
+            message.details = sites[site].message
             return .site(message)
         }
     }
@@ -42,6 +196,7 @@ extension ReplicatedState {
             throw .invalidValue(field: "site.name")
         }
         sites.others.insert(site)
+        sites[site] = try Site(message.details)
         sdn.apply(try SDNChange(message.sdnNetworks), at: site)
         sdn.setPublishing(try SDNPublishing(message.sdn), at: site)
     }

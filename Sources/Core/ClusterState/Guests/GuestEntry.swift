@@ -49,6 +49,9 @@ package struct GuestEntry: Hashable, Sendable {
     var isHostNameTaken = false
     /// The names that it would have, but that another site had first.
     var yieldedNames: Set<DomainName> = []
+    /// Whether its site has been silent for so long that nobody knows if it runs. This is not stored
+    /// in snapshots.
+    var isSiteAway = false
     /// Whether an upgrade may have given the guest names that providers have not approved.
     package var isNamedByUpgrade = false
     /// The first labels of the guest's names that the operator has reassigned to something else.
@@ -75,6 +78,21 @@ package struct GuestEntry: Hashable, Sendable {
     mutating func update(_ reported: Guest, _ overrides: GuestOverrides) {
         original = overrides.isEmpty ? nil : .guest(reported)
         guest = overrides.isEmpty ? reported : reported.applying(overrides)
+    }
+
+    /// Whether the operator has set anything for the guest, or hidden it.
+    package var isEdited: Bool { !guest.overrides.isEmpty || hiding != nil }
+
+    /// A report from which another state learns all that this one knows of the guest's addresses.
+    package func report(under rules: DerivationRules) -> GuestReport {
+        var guest = reported
+        guest.withholdComment(by: rules)
+        let isSeen = guest.hasBeenObserved && guest.runState == .running
+        var report = GuestReport(
+            guest: guest,
+            addresses: isSeen ? .observed : .unknown(reason: guest.addressProblem ?? .stopped))
+        report.isChosen = true
+        return report
     }
 
     /// How long a guest of a restored backup may take to come back.
@@ -136,6 +154,7 @@ package struct GuestEntry: Hashable, Sendable {
     /// running.
     var presence: Presence {
         if goneAtSeconds != nil { return .gone }
+        if isSiteAway { return .stopped }
         return guest.runState == .running || history.restartDeadlineSeconds != nil
             ? .running : .stopped
     }

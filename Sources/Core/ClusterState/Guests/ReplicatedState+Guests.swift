@@ -148,6 +148,7 @@ extension ReplicatedState {
         var entry = entry
         let id = entry.guest.id
         let former = guests[id]?.guest
+        entry.isSiteAway = sites.details[id.site]?.attendance.isAway ?? false
         let claims = entry.deriveClaims(
             under: settings.naming, rules, nowSeconds: seconds, order: order)
         if !isRestored {

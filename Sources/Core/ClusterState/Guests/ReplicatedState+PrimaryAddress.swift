@@ -12,7 +12,7 @@ extension ReplicatedState {
         }
         let guest = entry.guest
         guard !guest.isTemplate, !guest.settings.isIgnored,
-            settings.naming.filter.objection(to: guest) == nil
+            settings.naming.objection(to: guest) == nil
         else { return nil }
         let candidates = entry.verdicts(under: settings.naming).compactMap { verdict in
             let name = name(of: verdict.address, for: id)

@@ -69,7 +69,7 @@ extension ReplicatedState {
                 addresses: known.addresses, version: known.version, level: known.level,
                 joinedAtSeconds: known.joinedAtSeconds)
             members[node]?.sealingKey = known.sealingKey
-            sites.moveHome(to: known.host.site)
+            moveHome(to: known.host.site)
         }
         let lost = before.subtracting([node]).sorted()
         forgetSecrets(of: lost)

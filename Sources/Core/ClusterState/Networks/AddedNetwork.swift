@@ -20,6 +20,9 @@ package struct AddedNetwork: Hashable, Sendable {
     /// overrides a mapping in the file that has no further rules (`hasOnlyDefaults`). If `nil`, the
     /// file's mapping wins.
     package var replacedPrefix: CIDR?
+    /// Whether another pipam gives out addresses there too, as after `site leave`. No address is
+    /// chosen in it then until it has a range.
+    package var isShared = false
 
     package init(_ network: Network, names: Names = .unspecified) {
         self.network = network
@@ -56,9 +59,10 @@ package struct NetworkChange: Hashable, Sendable {
 
 extension ClusterSettings {
     /// The settings as the file has them.
-    package var withoutAddedNetworks: ClusterSettings {
+    package var filePart: ClusterSettings {
         var file = self
         file.addedNetworks = []
+        file.naming.sites = [:]
         return file
     }
 

@@ -51,6 +51,13 @@ struct ConfiguredNetworks: Sendable {
     /// `[network]` section has its name or prefix.
     func command(for pool: ClaimPool) -> AddedNetwork? { commands[pool] }
 
+    /// Whether another pipam gives out addresses in a network, and nobody has said which are ours.
+    func needsRange(_ pool: ClaimPool) -> Bool {
+        index.overlapping(pool).contains {
+            $0.ranges.isEmpty && commands[$0.pool]?.isShared == true
+        }
+    }
+
     /// The file's mapping with the narrowest prefix around a network.
     func fileMapping(around pool: ClaimPool) -> NamingPolicy.Mapping? {
         fileMappings.overlapping(pool).filter { $0.pool.subnet.contains(pool.subnet) }

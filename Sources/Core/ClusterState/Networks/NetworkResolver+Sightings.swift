@@ -85,7 +85,7 @@ extension NetworkResolver {
             return (nil, vlan)
         }
         // A host address on eno0.20 yields the NIC eno0, but guests attach to that NIC's bridge.
-        let found = state.links.sorted { $0.key < $1.key }.compactMap { $0.value[name] }
+        let found = links.compactMap { $0.value[name] }
         if let nic = found.first, nic.kind == .nic || nic.kind == .bond {
             return (nic.master, vlan)
         }
@@ -95,12 +95,12 @@ extension NetworkResolver {
     /// Returns the tag that a guest on `bridge` needs to be in `vlan`; `nil` if the bridge or vnet
     /// adds the tag itself.
     package func tag(for vlan: VLANID?, on bridge: String) -> VLANID? {
-        guard let vlan, state.sdnLayout.vnets[bridge]?.vlan != vlan else { return nil }
-        let bridgeAddsTag = state.links.values.contains { host in
+        guard let vlan, sdnLayout.vnets[bridge]?.vlan != vlan else { return nil }
+        let bridgeAddsTag = links.contains { _, host in
             host.links.contains { $0.master == bridge && $0.kind == .vlan(vlan) }
         }
         let onVLAN = state.guestAddresses.networkSightingCounts.keys.filter {
-            $0.port == .init(bridge: bridge, vlan: vlan)
+            $0.port == .init(bridge: bridge, vlan: vlan) && counts($0)
         }
         return bridgeAddsTag || !onVLAN.isEmpty && onVLAN.allSatisfy { $0.tag == nil } ? nil : vlan
     }
@@ -134,16 +134,23 @@ extension NetworkResolver {
 
     private func sightings(where isWanted: (NetworkSighting) -> Bool) -> Sightings {
         let ofGuests: Sightings = state.guestAddresses.networkSightingCounts.filter {
-            !$0.key.isHeard && isWanted($0.key)
+            !$0.key.isHeard && isWanted($0.key) && counts($0.key)
         }
         return ofGuests
-            + state.links.values.flatMap(\.networkSightings).filter(isWanted).map { ($0, 1) }
+            + links.flatMap(\.value.networkSightings).filter(isWanted).map { ($0, 1) }
+    }
+
+    /// Whether a guest's sighting is from the site that counts.
+    private func counts(_ sighting: NetworkSighting) -> Bool {
+        (site ?? sighting.site) == sighting.site
     }
 
     /// The networks inferred from addresses that are known only from traffic, with a count for
     /// each.
     private var heardSightings: Sightings {
-        Array(state.guestAddresses.networkSightingCounts).filter(\.key.isHeard)
+        Array(state.guestAddresses.networkSightingCounts).filter {
+            $0.key.isHeard && counts($0.key)
+        }
     }
 
     /// Merges sightings with the same source, port and tag. They are sorted by source, and then
@@ -164,13 +171,13 @@ extension NetworkResolver {
     }
 
     private func resolve(_ pool: ClaimPool, _ sightings: Sightings) -> KnownNetwork {
-        var known = configured(pool)
+        var known = local(configured(pool))
         let configured = known.network
-        let vnets = state.sdnLayout.vnets
+        let vnets = sdnLayout.vnets
         let seen = Self.ranked(sightings, of: pool)
         known.ports = Set(seen.compactMap(\.port))
             .union(
-                configured.bridges.map {
+                configured.bridges.map { HostID($0, usual: .lone).name }.map {
                     .init(bridge: $0, vlan: configured.vlan ?? vnets[$0]?.vlan)
                 })
         known.untaggedPorts = known.ports.filter { vnets[$0.bridge]?.vlan == $0.vlan }
@@ -232,12 +239,14 @@ extension NetworkResolver {
             .flatMap {
                 number in
                 let address = ScopedAddress(pool.space.address(number), in: pool.routingDomain)
-                let guest = state.guests(using: address).first.flatMap { state.guests[$0]?.guest }
+                let guest = state.guests(using: address).first { (site ?? $0.site) == $0.site }
+                    .flatMap { state.guests[$0]?.guest }
                 return guest?.interfaces.compactMap { $0.sighting(of: address, in: pool.subnet) }
                     ?? []
             }
         let hosts = state.hostAddresses.filter {
             pool.routingDomain == .global && pool.subnet.contains($0.key.address)
+                && (site ?? $0.value.site) == $0.value.site
         }
         found += Set(hosts.values).flatMap { state.links[$0]?.networkSightings ?? [] }
             .filter { $0.isContained(in: pool) && isOutsideNested($0.pool.subnet.network.number) }

@@ -19,6 +19,8 @@ package struct LocalNetworkSettings: Sendable {
 package struct NetworkResolver {
     let state: ReplicatedState
     package let file: LocalNetworkSettings
+    /// The site whose hosts and guests count; `nil` for all.
+    var site: SiteID?
 
     /// Do not keep the resolver for long: it retains a copy of the state.
     package init(_ state: ReplicatedState, file: LocalNetworkSettings) {

@@ -22,6 +22,8 @@ struct NetworkSighting: Hashable, Sendable {
     /// Whether the address is known only from traffic. If so, `pool` may be just part of the
     /// network.
     var isHeard = false
+    /// The site of the guest, in the state's index of sightings.
+    var site = SiteID.lone
 
     func isContained(in outer: ClaimPool) -> Bool {
         outer.routingDomain == pool.routingDomain && outer.subnet.contains(pool.subnet)

@@ -150,10 +150,3 @@ extension RecordSet {
     /// The target of a DNAME set.
     var dnameTarget: DomainName? { data.first.flatMap { DomainName(wire: $0) } }
 }
-
-extension DomainName {
-    /// The same name under another domain; `nil` if it is not under `former`, or gets too long.
-    package func moved(from former: DomainName, to new: DomainName) -> DomainName? {
-        isAtOrBelow(former) ? DomainName(wire: wire.dropLast(former.wire.count) + new.wire) : nil
-    }
-}

@@ -13,7 +13,8 @@ extension ReplicatedState {
     /// The guests that IPAM servers should show, and those that they should not.
     package var ipamPlanRequest: IPAMPlanRequest {
         var request = IPAMPlanRequest(.bringIntoStep, guests: ipamGuests)
-        request.site = sites.home
+        request.firstSite = sites.first
+        request.sites = sites.all
         for (id, entry) in guests where request.guests[id] == nil {
             request.leftOut.insert(id)
             if entry.guest.isInTransition { request.unsettled.insert(id.vmid) }
@@ -26,15 +27,14 @@ extension ReplicatedState {
         return request
     }
 
-    /// A guest as an IPAM server should show it; `nil` if it should not: templates, guests that the
-    /// notes or the settings leave out, and those of other sites than home, whose marks would be
-    /// the same. A destroyed one is shown until the grace time is over.
+    /// A guest as an IPAM server should show it; `nil` if it should not: templates, and guests that
+    /// the notes or the settings leave out. A destroyed one is shown until the grace time is over.
     ///
     /// - Parameter holders: of addresses that many guests have, so that each is looked up once.
     package func ipamGuest(
         _ id: GuestID, cachedHolders holders: [ScopedAddress: AddressUse?] = [:]
     ) -> IPAMGuest? {
-        guard id.site == sites.home, let entry = guests[id] else { return nil }
+        guard let entry = guests[id] else { return nil }
         let publication = entry.publication(under: settings.naming, rules)
         guard !publication.findings.contains(where: \.excludesGuestFromIPAM) else { return nil }
         let guest = entry.guest

@@ -53,7 +53,8 @@ extension ReplicatedState {
             return set.data
         }
         let passesFilter = { (id: GuestID) in
-            guests[id].map { view.filter.objection(to: $0.guest) == nil } ?? false
+            guests[id].map { settings.naming.objection(to: $0.guest, by: view.filter) == nil }
+                ?? false
         }
         let included = Set(sources.filter { passesFilter($0.guest) }.map(\.data))
         guard !included.isEmpty else { return [] }

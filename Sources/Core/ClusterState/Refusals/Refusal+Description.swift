@@ -30,6 +30,8 @@ extension Refusal: CustomStringConvertible {
         case .excluded(let address, nil): "\(address) is never given out"
         case .excluded(let address, let use?): "\(address), \(use), is never given out"
         case .outsideRange(let address): "\(address) is outside the range"
+        case .subnetFull(.sharedPool(let pool)):
+            "another pipam gives out addresses of \(pool) too, and this one has no range there"
         case .subnetFull(let subject): "no address of \(subject) is free"
         case .unknownSubnet(let pool): "\(pool) is not one of the subnets in the settings"
         case .noClaim(let subject): "\(subject) holds no address there"
@@ -96,6 +98,7 @@ extension Refusal.Subject: CustomStringConvertible {
         case .level(let level): "level \(level)"
         case .pool(let pool, let range):
             "\(pool)" + (range.map { ", \($0.first) to \($0.last)" } ?? "")
+        case .sharedPool(let pool): "\(pool)"
         case .poolWithUnknownDevices(let pool): "\(pool), where unknown devices answer,"
         case .claim(let claim): claim.holder
         case .ownClaim(let claim): "\(claim.holder) at \(claim.address)"
@@ -198,6 +201,12 @@ extension Refusal.Flaw: CustomStringConvertible {
         case .revisionExpired: "that change is no longer kept"
         case .unreadable(let error): "\(error)"
         case .duplicateSite(let site): "there is a site \(site) already"
+        case .authorityOfSite(let site):
+            "it has the CA of the site \(site), so it is a copy of that one"
+        case .siteWithMembers(let site): "the site \(site) still has members"
+        case .home(let site): "the site \(site) is home"
+        case .joiningAsSite:
+            "this installation is joining another one as a site; try again in a few minutes"
         case .missingSite(let site): "it lacks the site \(site)"
         case .otherCluster: "it is meant for another cluster"
         case .foreignName(let name, let zone): "\(name) is not in the zone \(zone)"

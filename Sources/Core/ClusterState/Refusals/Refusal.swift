@@ -83,6 +83,7 @@ extension Refusal {
         case level(UInt32)
         case pool(ClaimPool, range: AddressRange? = nil)
         case poolWithUnknownDevices(ClaimPool)
+        case sharedPool(ClaimPool)
         case nestedSubnet(CIDR, server: String)
         case poolAround(ClaimPool, nested: CIDR, server: String)
         case claim(Claim)
@@ -128,6 +129,10 @@ extension Refusal {
         case notUnicast(MACAddress)
         case missingSite(SiteID)
         case duplicateSite(SiteID)
+        case authorityOfSite(SiteID)
+        case siteWithMembers(SiteID)
+        case home(SiteID)
+        case joiningAsSite
         case rangeOutside(CIDR)
         case finding(RecordFinding)
         case setsOutside(DomainName)

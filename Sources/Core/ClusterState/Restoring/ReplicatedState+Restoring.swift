@@ -124,7 +124,8 @@ extension ReplicatedState {
         let isNamed = sites.home != .lone || backup.sites.home == .lone
         let running = isNamed ? self : renamingSite(.lone, to: backup.sites.home)
         self = backup
-        sites.moveHome(to: running.sites.home)
+        moveHome(to: running.sites.home)
+        sites.carryOverMembership(from: running.sites)
         orderOffset = order
         carryOverMembership(from: running)
         rebaseLogIndexes()

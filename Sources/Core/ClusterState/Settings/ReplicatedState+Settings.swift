@@ -4,10 +4,10 @@ import Zones
 
 extension ReplicatedState {
     /// The settings of the file that are in force.
-    package var fileSettings: ClusterSettings { configuredSettings.withoutAddedNetworks }
+    package var fileSettings: ClusterSettings { configuredSettings.filePart }
 
     /// The settings of the file that wait for approval, else those in force.
-    package var latestFileSettings: ClusterSettings { latestSettings.withoutAddedNetworks }
+    package var latestFileSettings: ClusterSettings { latestSettings.filePart }
 
     /// As `configuredSettings`, but those that wait for approval, if any do.
     package var latestSettings: ClusterSettings { pendingSettings?.settings ?? configuredSettings }
@@ -23,6 +23,7 @@ extension ReplicatedState {
         awaitedProviders.subtract(file.providerNames)
         var new = file
         new.addedNetworks = latestSettings.addedNetworks
+        new.naming.sites = latestSettings.naming.sites.filter { $0.key != sites.home }
         // A run without an agent approves its file unseen, so the brake still applies.
         return replaceSettings(by: new, mayWait: !conditions.isApproved)
     }
@@ -57,7 +58,7 @@ extension ReplicatedState {
         return (.done, [])
     }
 
-    private func refusal(of change: NetworkChange) -> Refusal? {
+    func refusal(of change: NetworkChange) -> Refusal? {
         let added = configuredSettings.addedNetworks
         guard configuredSettings.addedNetwork(changedBy: change) == change.former
         else { return .networkChanged(name: change.name) }

@@ -5,6 +5,11 @@ extension ReplicatedState {
     /// The hosts of one site, sorted by name.
     package func hosts(at site: SiteID) -> [Host] { hosts.filter { $0.site == site } }
 
+    /// A host's name in DNS; `nil` if it has none.
+    package func publishedName(of id: HostID) -> DomainName? {
+        hosts.first { $0.id == id }.flatMap { hostName(of: $0, under: settings) }
+    }
+
     /// Whether a site's list of hosts differs from the one in the state, so that a command is due.
     package func isChange(_ hosts: [Host], at site: SiteID) -> Bool {
         mergedHosts(hosts, at: site) != self.hosts(at: site)

@@ -1,4 +1,5 @@
 package import Inventory
+import Zones
 
 extension ReplicatedState {
     /// The site of a member. Home stands in for a node that is none, or for no node.
@@ -9,17 +10,101 @@ extension ReplicatedState {
     /// The site that a command means. One that was made before home got its name means home.
     func site(meantBy site: SiteID) -> SiteID { site == .lone ? sites.home : site }
 
-    mutating func apply(_ addition: SiteAddition) -> Outcome {
-        guard sites.home == .lone || sites.home == addition.home else {
-            return .refused(.unknownSite(addition.home))
+    /// The members at a site, sorted by name.
+    package func members(at site: SiteID) -> [Member] { memberList.filter { $0.host.site == site } }
+
+    /// The guests of a site, sorted.
+    package func guests(at site: SiteID) -> [GuestID] {
+        guests.keys.filter { $0.site == site }.sorted()
+    }
+
+    /// The names that are answered for a guest, sorted.
+    package func publishedNames(of id: GuestID) -> [DomainName] {
+        (guests[id]?.nameStamps ?? [:]).keys.filter { zones.occupants(of: $0).contains(id) }
+            .sorted()
+    }
+
+    mutating func apply(_ addition: SiteAddition) -> CommandResult {
+        if let refusal = refusal(of: addition) { return (.refused(refusal), []) }
+        let site = addition.site
+        var new = addition.networks.reduce(configuredSettings) { $0.applying($1) }
+        new.naming.sites[site] = addition.content.rules
+        do {
+            _ = try new.withAddedNetworksMerged.resolvedZones(by: rules)
+        } catch {
+            return (.refused(.settingsUnusable(error)), [])
         }
-        guard addition.site != addition.home, !sites.contains(addition.site) else {
-            return .refused(.unusableSite(.duplicateSite(addition.site)))
-        }
-        guard sites.others.count + 1 < SiteTable.limit else { return .refused(.tooMany(.sites)) }
         if sites.home == .lone { self = renamingSite(.lone, to: addition.home) }
-        sites.others.insert(addition.site)
-        return .done
+        sites.others.insert(site)
+        sites[site].authorities = addition.content.authorities
+        if !addition.separatePorts.isEmpty {
+            sites[site].separatePorts = addition.separatePorts
+            sites[site].routingDomain = site.routingDomain
+        }
+        sites[sites.home].authorities = addition.homeAuthorities
+        sites.formerAuthorities.removeAll(where: addition.content.authorities.contains)
+        var changes = replaceSettings(by: new, mayWait: false, as: .approved).changes
+        if !addition.content.hosts.isEmpty { changes += setHosts(addition.content.hosts, at: site) }
+        for var report in addition.content.guests {
+            let id = report.guest.id
+            report.guest.id = GuestID(
+                vmid: VMID(id.vmid.number, at: site), incarnation: id.incarnation)
+            store(report)
+        }
+        return (.done, changes + commitZones())
+    }
+
+    private func refusal(of addition: SiteAddition) -> Refusal? {
+        let site = addition.site
+        guard sites.home == .lone || sites.home == addition.home else {
+            return .unknownSite(addition.home)
+        }
+        guard site != addition.home, members(at: site).isEmpty else {
+            return .unusableSite(.duplicateSite(site))
+        }
+        let authorities = Set(addition.content.authorities)
+        let owners = sites.others.sorted().filter { $0 != site }.map { ($0, sites[$0].authorities) }
+        for (owner, own) in [(addition.home, addition.homeAuthorities)] + owners
+        where !authorities.isDisjoint(with: own) {
+            return .unusableSite(.authorityOfSite(owner))
+        }
+        guard sites.contains(site) || sites.others.count + 1 < SiteTable.limit else {
+            return .tooMany(.sites)
+        }
+        // The waiting settings know nothing of the site.
+        if let pending = pendingSettings { return .settingsConflict(version: pending.version) }
+        return addition.networks.lazy.compactMap(refusal).first
+    }
+
+    mutating func apply(_ change: SiteChange) -> CommandResult {
+        if let site = change.site, !sites.others.contains(site) {
+            return (
+                .refused(site == sites.home ? .unusableSite(.home(site)) : .unknownSite(site)), []
+            )
+        }
+        switch change {
+        case .remove(let site): return remove(site)
+        case .rules(let site, let rules):
+            var new = latestSettings
+            new.naming.sites[site] = rules
+            return replaceSettings(by: new)
+        case .logins(let site, let logins): sites[site].logins = logins
+        case .attendance(let site, let attendance):
+            let wasAway = sites[site].attendance.isAway
+            sites[site].attendance = attendance
+            for id in attendance.isAway == wasAway ? [] : guests(at: site) { deriveClaims(id) }
+        case .close(let seconds): sites.closedUntilSeconds = seconds
+        }
+        return (.done, commitZones())
+    }
+
+    /// Makes one of the sites home. The settings are no longer those of the former home's file, so
+    /// its guests get rules of their own.
+    mutating func moveHome(to site: SiteID) {
+        guard sites.others.contains(site) else { return }
+        configuredSettings.naming.sites[sites.home] = settings.naming.rules(at: sites.home)
+        pendingSettings = nil
+        sites.moveHome(to: site)
     }
 
     /// The same state with another name for one of its sites. Its zones do not change.

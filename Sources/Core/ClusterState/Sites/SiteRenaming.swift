@@ -36,6 +36,11 @@ struct SiteRenaming {
 
     private func rename(_ header: inout MessageSnapshotHeader) {
         rename(&header.homeSite)
+        if header.hasFirstSite { rename(&header.firstSite) }
+        each(&header.settings.sites) { rename(&$0.site) }
+        if header.hasPendingSettings {
+            each(&header.pendingSettings.settings.sites) { rename(&$0.site) }
+        }
         each(&header.hosts) { rename(&$0.site) }
         each(&header.orphanedAliases) { rename(&$0.site) }
         each(&header.mutes, rename)

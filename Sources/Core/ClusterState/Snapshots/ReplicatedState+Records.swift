@@ -34,7 +34,7 @@ extension ReplicatedState {
         message.lastSettingsVersion = lastSettingsVersion
         if let pendingSettings { message.pendingSettings = pendingSettings.message }
         message.hosts = hosts.map(\.message)
-        message.homeSite = sites.home.name
+        sites.write(to: &message)
         message.sdn = sdn.publishing(at: sites.home).message
         if let whole = sdn.fullChange(at: sites.home) { message.sdnNetworks = whole.message }
         message.isPublishingPaused = isPublishingPaused
@@ -118,7 +118,7 @@ extension ReplicatedState {
         level = header.level
         leaderTerm = header.leaderTerm
         cluster = header.hasCluster ? ClusterID(header.cluster) : nil
-        sites.home = try SiteID(field: header.homeSite, "snapshot.home_site")
+        sites = try SiteTable(header)
         sdn.apply(try SDNChange(header.sdnNetworks), at: sites.home)
         sdn.setPublishing(try SDNPublishing(header.sdn), at: sites.home)
         configuredSettings = try ClusterSettings(header.settings)

@@ -66,6 +66,15 @@ package struct SDNTable: Sendable {
 
     mutating func apply(_ change: SDNChange, at site: SiteID) {
         update(site) { $0.apply(change) }
+        rebuildIndexes()
+    }
+
+    mutating func remove(_ site: SiteID) {
+        sites[site] = nil
+        rebuildIndexes()
+    }
+
+    private mutating func rebuildIndexes() {
         networks = []
         addresses = AddressIndex()
         unmanaged = AddressIndex()

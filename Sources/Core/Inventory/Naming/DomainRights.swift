@@ -26,8 +26,8 @@ struct DomainRights {
         guard let mapping = policy.mapping(holding: name) else { return nil }
         if let known = rights[mapping.domain] { return known }
         let right = Right(
-            domain: mapping.domain, isTrusted: mapping.trusts(guest),
-            isPublic: mapping.isPublic, exclusion: mapping.filter.objection(to: guest))
+            domain: mapping.domain, isTrusted: policy.trusts(guest, in: mapping),
+            isPublic: mapping.isPublic, exclusion: policy.objection(to: guest, in: mapping))
         rights[mapping.domain] = right
         return right
     }

@@ -36,13 +36,21 @@ package struct GuestFilter: Hashable, Sendable {
     package var isEmpty: Bool { self == GuestFilter() }
 
     /// Why a guest is left out; `nil` if it is not.
-    package func objection(to guest: Guest) -> Reason? {
+    ///
+    /// - Parameter isForeign: the guest is at another site than the filter's file. It is then
+    ///   wanted only by a tag or pool with its site before it, such as "lab:public".
+    package func objection(to guest: Guest, isForeign: Bool = false) -> Reason? {
         guard !isEmpty else { return nil }
+        let site = isForeign ? guest.id.site : .lone
         let tags = guest.tags.map(\.asciiLowercased)
-        if let tag = tags.first(where: skippedTags.contains) { return .skippedTag(tag) }
-        if let pool = guest.pool, Self.holds(skippedPools, pool) { return .skippedPool(pool) }
-        if !onlyTags.isEmpty, onlyTags.isDisjoint(with: tags) { return .noWantedTag }
-        let isWanted = onlyPools.isEmpty || guest.pool.map { Self.holds(onlyPools, $0) } ?? false
+        let ownTags = tags.map(site.qualifying)
+        let ownPool = guest.pool.map(site.qualifying)
+        if let tag = (tags + ownTags).first(where: skippedTags.contains) { return .skippedTag(tag) }
+        for case let pool? in [guest.pool, ownPool] where Self.holds(skippedPools, pool) {
+            return .skippedPool(pool)
+        }
+        if !onlyTags.isEmpty, onlyTags.isDisjoint(with: ownTags) { return .noWantedTag }
+        let isWanted = onlyPools.isEmpty || ownPool.map { Self.holds(onlyPools, $0) } ?? false
         return isWanted ? nil : .noWantedPool
     }
 

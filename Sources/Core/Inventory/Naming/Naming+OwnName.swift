@@ -18,7 +18,7 @@ extension Naming {
     /// The first label of the host name that a VM reports, if the policy names VMs by host name.
     /// `nil` for a full name in a domain that trusts the guest, which `trustedHostName` uses whole.
     private mutating func reportedName(_ hostName: String) -> ChosenName? {
-        guard policy.usesHostNames, guest.kind == .qemu,
+        guard guest.kind == .qemu, policy.rules(at: guest.id.site).usesHostNames,
             let label = HostLabel(hostName.prefix { $0 != "." }),
             !ImageDefaults.isDefault(label.text)
         else { return nil }

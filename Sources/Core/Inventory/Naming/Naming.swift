@@ -42,6 +42,8 @@ package struct Naming {
         hasMoved: @escaping (ScopedAddress) -> Bool = { _ in false }, isHostNameTaken: Bool = false,
         yielding: YieldedNames = YieldedNames()
     ) -> Publication {
+        let guest =
+            policy.sites.isEmpty ? guest : policy.domainMoves(at: guest.id.site).moved(guest)
         var naming = Naming(guest, policy, rules)
         naming.yielded = yielding
         if let problem = guest.settingsProblem {
@@ -86,11 +88,13 @@ package struct Naming {
     private func objection() -> Withholding? {
         if guest.isTemplate { return .template }
         if guest.settings.isIgnored { return .ignored }
-        if let reason = policy.filter.objection(to: guest) { return .leftOut(reason, of: nil) }
+        if let reason = policy.objection(to: guest) { return .leftOut(reason, of: nil) }
         if !guest.isSettled, guest.isInTransition {
             return .inTransition(lock: guest.lock ?? "")
         }
-        if policy.withdrawsStopped, guest.runState == .stopped { return .stopped }
+        if guest.runState == .stopped, policy.rules(at: guest.id.site).withdrawsStopped {
+            return .stopped
+        }
         return nil
     }
 
@@ -305,6 +309,11 @@ extension Naming {
         switch fullName(of: requested, for: verdict) {
         case .success(let name):
             let isDeclared = policy.isDeclaredService(name)
+            // Home's operator has declared it for home's guests.
+            guard !isDeclared || policy.sites[guest.id.site] == nil else {
+                recordFinding(requested, .reserved(name))
+                return false
+            }
             // The operator chose the name of a declared service, so the guest needs no permission
             // to choose names in that domain.
             let reason = objection(
@@ -327,7 +336,7 @@ extension Naming {
     private mutating func claimServiceRecords(_ verdict: AddressVerdict) {
         let address = verdict.address
         guard let mapping = policy.mapping(for: address), !mapping.serviceRecords.isEmpty,
-            mapping.filter.objection(to: guest) == nil
+            policy.objection(to: guest, in: mapping) == nil
         else { return }
         for name in mapping.serviceRecords.filter({ $0.key.contains(address.address) }).values
             .sorted()

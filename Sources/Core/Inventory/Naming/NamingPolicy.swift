@@ -75,6 +75,8 @@ package struct NamingPolicy: Hashable, Sendable {
     package var filter = GuestFilter()
     /// The rules that skip or translate guests' addresses.
     package var selection = SelectionRules()
+    /// The rules of the other sites, which replace the file's for their guests. No file has any.
+    package var sites: [SiteID: SiteRules] = [:]
     private var cache = NamingIndex.Cache()
 
     /// Up to this many networks and zones are scanned, and get no index.

@@ -174,7 +174,8 @@ package struct AddressSelection {
         if let reason = AddressClass.rejection(of: address) { return reason }
         if AddressClass.isNetworkOrBroadcast(candidate.address) { return .notRoutable }
         if let set = assigned(inPlaceOf: candidate, on: interface) { return .overridden(by: set) }
-        if let network = policy.selection.skipped.first(where: { $0.contains(address) }) {
+        let skipped = policy.sites[guest.id.site]?.skipped ?? policy.selection.skipped
+        if let network = skipped.first(where: { $0.contains(address) }) {
             return .skipped(by: network)
         }
         if let network = policy.unnamedNetwork(of: scoped(candidate, on: interface)) {

@@ -22,12 +22,15 @@ package struct SiteID: Hashable, Sendable {
         name = label.text
     }
 
+    /// The routing domain for those of its networks whose prefix another site uses too.
+    package var routingDomain: RoutingDomain { RoutingDomain(name) ?? .global }
+
     /// A VMID or a host's name as people write it: "lab:100", or "100" at the lone site.
-    func qualifying(_ text: String) -> String { name.isEmpty ? text : "\(name):\(text)" }
+    package func qualifying(_ text: String) -> String { name.isEmpty ? text : "\(name):\(text)" }
 
     /// Splits "lab:100" into site and rest. A text without a colon means `usual`. Returns `nil` if
     /// what precedes the colon can name no site.
-    static func split(_ text: String, usual: SiteID) -> (site: SiteID, rest: Substring)? {
+    package static func split(_ text: String, usual: SiteID) -> (site: SiteID, rest: Substring)? {
         guard let colon = text.firstIndex(of: ":") else { return (usual, text[...]) }
         return SiteID(text[..<colon]).map { ($0, text[text.index(after: colon)...]) }
     }

@@ -50,8 +50,10 @@ package struct IPAMPlanRequest: Sendable {
     /// VMIDs whose guests Proxmox is still creating. Objects of earlier guests with these numbers
     /// wait, since the new guest may be the same one made anew.
     package var unsettled: Set<VMID> = []
-    /// The site whose guests these are, and which the marks at the server stand for.
-    package var site = SiteID.lone
+    /// The sites, sorted. The objects of any other one are released, never removed.
+    package var sites = [SiteID.lone]
+    /// The site that marks without a site stand for.
+    package var firstSite = SiteID.lone
     /// The addresses allocated at the server for claims, which guests take over.
     package var claims = ClaimedAddresses()
     /// The guests' names in reverse DNS, if a server may look them up.

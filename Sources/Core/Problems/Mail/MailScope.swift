@@ -11,7 +11,7 @@ package enum MailScope: String, CaseIterable, Codable, CodingKeyRepresentable, S
 extension ProblemCode {
     /// Who sends problems of this code; `nil` if nobody does.
     package var mailScope: MailScope? {
-        if self == .noQuorum { return .quorum }
+        if self == .noQuorum || self == .homeUnreachable { return .quorum }
         if self == .addressTagRemoved || self == .addressTagsFailing { return .host }
         // Each host has its own list of secondaries, so the leader may not know this one.
         if self == .secondaryLagging { return .host }
@@ -31,6 +31,6 @@ extension ProblemCode {
         .guestAgentNotRunning, .guestLocked, .guestNoAddress, .guestNoUsableName, .guestNameTaken,
         .guestAliasTaken, .guestNameWithheld, .versionsDiffer, .twoHosts, .apiCaution, .entrySplit,
         .recordOutsideZones, .recordTargetMissing, .networkSplit, .caEnding, .providerUnused,
-        .recordMalformed, .providerNotBack,
+        .recordMalformed, .providerNotBack, .siteAway,
     ]
 }

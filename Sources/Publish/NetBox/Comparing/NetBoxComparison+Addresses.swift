@@ -144,7 +144,10 @@ extension NetBoxComparison {
     /// NetBox's name of the cluster that a mark belongs to; `nil` if it is not there.
     private func clusterName(of mark: GuestMark) -> String? {
         view.context.clusters.first { cluster in
-            cluster.row.mark.map { mark.text.hasPrefix("\($0.text)/") } ?? false
+            cluster.row.mark.map {
+                mark.text.hasPrefix($0.site == .lone ? "\($0.text)/" : $0.text)
+                    && $0.site == mark.site
+            } ?? false
         }?.name
     }
 

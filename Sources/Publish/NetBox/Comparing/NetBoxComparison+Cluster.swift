@@ -11,9 +11,9 @@ extension NetBoxContext {
     /// The cluster with our mark stays ours when somebody renames it. Its mark records the name in
     /// the settings, so that a change of that name shows.
     func place(of settings: NetBoxSettings) -> Int? {
-        let name = settings.clusterName
+        let name = settings.siteClusterName
         let marked = clusters.indices.filter {
-            clusters[$0].row.mark == GuestMark(settings.cluster)
+            clusters[$0].row.mark == settings.clusterMark
         }
         if let own = marked.first(where: {
             [clusters[$0].name, clusters[$0].setting].contains(name)
@@ -39,7 +39,7 @@ extension NetBoxContext.Cluster {
 }
 
 extension NetBoxComparison {
-    private var clusterMark: GuestMark { GuestMark(settings.cluster) }
+    private var clusterMark: GuestMark { settings.clusterMark }
 
     /// Finds the cluster with our mark.
     mutating func findCluster() {
@@ -49,10 +49,10 @@ extension NetBoxComparison {
 
     /// Finds, marks or creates the cluster that VMs go into, and gives up any former one.
     mutating func compareCluster() throws(ProviderError) {
-        let name = settings.clusterName
+        let name = settings.siteClusterName
         cluster = view.context.place(of: settings).map { view.context.clusters[$0] }
         if let cluster {
-            plan.place = Plan.place(of: cluster.name)
+            if settings.site == .lone { plan.place = Plan.place(of: cluster.name) }
             if cluster.row.mark != clusterMark {
                 try checkIsFree(cluster)
                 mark(cluster, as: .adopt)
@@ -64,26 +64,30 @@ extension NetBoxComparison {
             guard request.purpose == .bringIntoStep else { return }
             createCluster()
         }
-        releaseClusters(but: cluster)
+        releaseClusters { [clusterMark, cluster] in
+            $0.mark == clusterMark && $0.id != cluster?.row.id
+        }
     }
 
     private func checkIsFree(_ found: NetBoxContext.Cluster) throws(ProviderError) {
         let count = view.context.clusters.count { $0.name == found.name }
+        let hasSetting = settings.site == .lone
         guard count == 1 else {
             throw ProviderError(
                 "NetBox has \(count) clusters named \(found.name)",
-                remedy: "rename all but one, or name another one as ipam.netbox.cluster")
+                remedy: "rename all but one"
+                    + (hasSetting ? ", or name another one as ipam.netbox.cluster" : ""))
         }
         guard found.row.mark == nil else {
             throw ProviderError(
                 "the cluster \(found.name) at NetBox belongs to another pipam cluster",
-                remedy: "name another one as ipam.netbox.cluster")
+                remedy: hasSetting ? "name another one as ipam.netbox.cluster" : "rename it there")
         }
     }
 
     private func marking(_ action: NetBoxOperation.Action) -> NetBoxOperation {
         var operation = NetBoxOperation(.cluster, .cluster, action)
-        operation.mark(clusterMark, [NetBoxField.name.rawValue: settings.clusterName])
+        operation.mark(clusterMark, [NetBoxField.name.rawValue: settings.siteClusterName])
         return operation
     }
 
@@ -97,8 +101,8 @@ extension NetBoxComparison {
 
     private mutating func createCluster() {
         var operations: [NetBoxOperation] = []
-        var cluster = marking(.create(.cluster))
-        cluster.body["name"] = .string(settings.clusterName)
+        var cluster = marking(.create(.cluster(settings.site)))
+        cluster.body["name"] = .string(settings.siteClusterName)
         cluster.body["status"] = .string("active")
         if let type = view.context.clusterType {
             cluster.body["type"] = .integer(type)
@@ -107,19 +111,19 @@ extension NetBoxComparison {
             type.body = [
                 "name": .string("Proxmox VE"), "slug": .string(NetBoxContext.clusterTypeSlug),
             ]
-            operations.append(type)
+            if !makesClusterType { operations.append(type) }
+            makesClusterType = true
             cluster.references["type"] = .made(.clusterType)
         }
         plan.add(
-            .create, IPAMObjectName(kind: "cluster", name: settings.clusterName), of: nil,
+            .create, IPAMObjectName(kind: "cluster", name: settings.siteClusterName), of: nil,
             fields: [.init("type", to: "Proxmox VE")], operations + [cluster])
     }
 
     /// Plans to remove our mark from NetBox's clusters. They stay, whoever made them, so that the
     /// agent needs no permission to delete clusters.
-    mutating func releaseClusters(but kept: NetBoxContext.Cluster?) {
-        for found in view.context.clusters
-        where found.row.mark == clusterMark && found.row.id != kept?.row.id {
+    mutating func releaseClusters(where isLeft: (NetBoxRow) -> Bool) {
+        for found in view.context.clusters where isOurs(found.row) && isLeft(found.row) {
             var operation = NetBoxOperation(.removeCluster, .cluster, .change(.known(found.row.id)))
             operation.body = ["custom_fields": .object([GuestMark.field: .null])]
             plan.add(
@@ -148,7 +152,9 @@ extension NetBoxComparison {
     ) -> Bool {
         guard view.isInFormerCluster(row, settings) else { return false }
         let value = { (field: NetBoxField) in merge.writes[field] ?? row.fields[field] ?? "" }
-        if let device = Int(value(.device)), view.context.devices?[device] == nil {
+        if let device = Int(value(.device)),
+            cluster == nil || view.context.devices[device]?.cluster != cluster?.row.id
+        {
             stuckVMs.append("\(guest.label), until you empty its device")
         } else if let cluster, !index.foreignRows(named: value(.name), in: cluster.row.id).isEmpty {
             stuckVMs.append("\(guest.label), while a VM of that name is there")
@@ -163,8 +169,8 @@ extension NetBoxComparison {
     func addMove(of row: NetBoxRow, to operation: inout NetBoxOperation) -> IPAMStep.Field {
         let former = view.context.clusters.first { "\($0.row.id)" == row.fields[.cluster] }
         if cluster == nil {
-            operation.references[NetBoxField.cluster.rawValue] = .made(.cluster)
-            operation.remembered[.cluster] = .made(.cluster)
+            operation.references[NetBoxField.cluster.rawValue] = .made(.cluster(settings.site))
+            operation.remembered[.cluster] = .made(.cluster(settings.site))
         }
         // NetBox gave the VM the former cluster's site, and fills in the new one's.
         if former?.forcesSite == true, cluster?.forcesSite == true {
@@ -174,11 +180,11 @@ extension NetBoxComparison {
     }
 
     /// The name of the cluster that VMs go into.
-    var ownClusterName: String { cluster?.name ?? settings.clusterName }
+    var ownClusterName: String { cluster?.name ?? settings.siteClusterName }
 
     /// What the plan's notes say about VMs that move or stay.
     var clusterNotes: [String] {
-        let name = settings.clusterName
+        let name = settings.siteClusterName
         var notes: [String] = []
         if !movingVMs.isEmpty {
             notes.append("VMs that move into the cluster \(ownClusterName): \(movingVMs.sample(5))")

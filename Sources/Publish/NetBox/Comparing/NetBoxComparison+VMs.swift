@@ -76,8 +76,8 @@ extension NetBoxComparison {
             operation.body["cluster"] = .integer(cluster.row.id)
             written["cluster"] = "\(cluster.row.id)"
         } else {
-            operation.references["cluster"] = .made(.cluster)
-            operation.remembered[.cluster] = .made(.cluster)
+            operation.references["cluster"] = .made(.cluster(settings.site))
+            operation.remembered[.cluster] = .made(.cluster(settings.site))
         }
         operation.mark(mark, written)
         var operations = [operation]
@@ -109,7 +109,7 @@ extension NetBoxComparison {
         }
         guard !operation.references.isEmpty else { return nil }
         operation.mark(mark(of: guest.id), merge.written)
-        if cluster == nil { operation.remembered[.cluster] = .made(.cluster) }
+        if cluster == nil { operation.remembered[.cluster] = .made(.cluster(settings.site)) }
         return operation
     }
 
@@ -151,8 +151,8 @@ extension NetBoxComparison {
     /// The device that has the name of the guest's host. Without one, the field is emptied only if
     /// pipam had filled it.
     private func device(of guest: IPAMGuest, in row: NetBoxRow?) -> FieldValues {
-        guard view.context.devices != nil, !guest.node.isEmpty else { return [:] }
-        let device = view.context.device(of: guest.node).map { "\($0)" }
+        guard view.context.mayViewDevices, !guest.node.isEmpty else { return [:] }
+        let device = view.context.device(of: guest.node, in: cluster).map { "\($0)" }
         guard device != nil || row?.written[NetBoxField.device.rawValue] != nil else { return [:] }
         return wanted.chosen([.device: device ?? ""])
     }
@@ -329,7 +329,7 @@ extension NetBoxComparison {
             }
             let text = { (value: String) in
                 let device = field == .device ? Int(value) : nil
-                return device.flatMap { view.context.devices?[$0] } ?? Self.line(value)
+                return device.flatMap { view.context.devices[$0]?.name } ?? Self.line(value)
             }
             return IPAMStep.Field(field.rawValue, from: text(before), to: text(value))
         }

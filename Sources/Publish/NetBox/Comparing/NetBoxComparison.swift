@@ -12,7 +12,8 @@ struct NetBoxComparison {
 
     let view: NetBoxView
     let request: IPAMPlanRequest
-    let settings: NetBoxSettings
+    /// The settings for the site whose guests are being compared.
+    private(set) var settings: NetBoxSettings
     let wanted: WantedFields
     let index: NetBoxIndex
     /// The guest that holds each address; see `IPAMPlanRequest.holders`.
@@ -39,8 +40,10 @@ struct NetBoxComparison {
     var unmatchedVLANs: [Int: (candidates: Int, interfaces: [String])] = [:]
     var plan: Plan
 
-    /// The cluster that VMs go into.
+    /// The cluster that the VMs of that site go into.
     var cluster: NetBoxContext.Cluster?
+    /// Whether the plan creates the type of clusters already.
+    var makesClusterType = false
     /// The labels of the guests whose VMs this plan puts into that cluster.
     var movingVMs: [String] = []
     /// The VMs that NetBox would not let into that cluster, each with the reason.
@@ -54,7 +57,7 @@ struct NetBoxComparison {
         let index = NetBoxIndex(view, cluster: settings.cluster)
         self.index = index
         wanted = WantedFields(request.guests, version: view.version, choices: settings.fields) {
-            index.vms[GuestMark($0, of: settings.cluster)]?.fields[.name]
+            index.vms[request.mark(of: $0, in: settings.cluster)]?.fields[.name]
         }
         movedAway = Set(index.vms.filter { view.hasMovedAway($0.value, settings) }.keys)
         ending = view.leftBehind
@@ -68,17 +71,28 @@ struct NetBoxComparison {
         guard request.purpose == .bringIntoStep || request.purpose == .adopt else {
             findCluster()
             endLeftovers()
-            if request.purpose.isCleaning, request.only == nil { releaseClusters(but: nil) }
+            if request.purpose.isCleaning, request.only == nil { releaseClusters { _ in true } }
             return finished()
         }
-        try compareCluster()
-        compareTags()
-        for guest in checkedGuests { compare(guest) }
-        if request.purpose == .bringIntoStep { endLeftovers() }
+        let guests = Dictionary(grouping: checkedGuests, by: \.id.site)
+        // The first site comes last, since the plan's notes speak of its cluster.
+        let sites =
+            request.sites.filter { $0 != request.firstSite }
+            + request.sites.filter { $0 == request.firstSite }
+        for site in sites {
+            settings = settings.at(request.marked(site))
+            try compareCluster()
+            if site == sites.last { compareTags() }
+            for guest in guests[site] ?? [] { compare(guest) }
+        }
+        guard request.purpose == .bringIntoStep else { return finished() }
+        let marked = request.sites.map(request.marked)
+        releaseClusters { !marked.contains($0.mark?.site ?? .lone) }
+        endLeftovers()
         return finished()
     }
 
-    func mark(of id: GuestID) -> GuestMark { GuestMark(id, of: settings.cluster) }
+    func mark(of id: GuestID) -> GuestMark { request.mark(of: id, in: settings.cluster) }
 
     /// The changes that a plan shows: `fields`, or a placeholder if only pipam's own records
     /// change.

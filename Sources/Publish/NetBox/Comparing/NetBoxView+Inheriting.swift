@@ -24,12 +24,14 @@ extension NetBoxView {
         let asked =
             request.only?.compactMap { request.guests[$0] } ?? Array(request.guests.values)
         let living = asked.reduce(into: [GuestMark: IPAMGuest]()) { living, guest in
-            if !guest.isDestroyed { living[GuestMark(guest.id, of: settings.cluster)] = guest }
+            if !guest.isDestroyed {
+                living[request.mark(of: guest.id, in: settings.cluster)] = guest
+            }
         }
         let heirs = view.heirs(among: living, request, settings)
         view.passOn(to: heirs)
         let holders = request.holders(by: context.key).mapValues {
-            GuestMark($0, of: settings.cluster)
+            request.mark(of: $0, in: settings.cluster)
         }.filter { living[$0.value] != nil }
         view.reclaim(for: living, heirs, holders)
         view.passOnLeftBehind(to: holders, settings)
@@ -44,7 +46,9 @@ extension NetBoxView {
         var waiting = living.filter { !present.contains($0.key) }
         guard !waiting.isEmpty else { return [:] }
         let byName = Dictionary(
-            waiting.sorted { $0.value.id < $1.value.id }.map { ($1.name.lowercased(), $0) }
+            waiting.sorted { $0.value.id < $1.value.id }.map {
+                ($1.id.site.qualifying($1.name.lowercased()), $0)
+            }
         ) { first, _ in first }
         var heirs: [GuestMark: GuestMark] = [:]
         for mark in vms.compactMap(\.releasedMark) where waiting[mark] != nil {
@@ -62,7 +66,7 @@ extension NetBoxView {
             let names = [
                 request.guests[id]?.name.lowercased(), name, String(name.prefix { $0 != "." }),
             ]
-            let candidates = names.compactMap { $0.flatMap { byName[$0] } }
+            let candidates = names.compactMap { $0.flatMap { byName[id.site.qualifying($0)] } }
             guard let heir = candidates.first(where: { waiting[$0] != nil }) else { continue }
             waiting[heir] = nil
             heirs[mark] = heir

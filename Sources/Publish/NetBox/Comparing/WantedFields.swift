@@ -11,7 +11,7 @@ struct WantedFields: Sendable {
     let choices: Set<NetBoxField.Choice>
     /// The name of each VM: unique in the cluster without regard to case.
     private let names: [GuestID: String]
-    /// The guest of each name, in lower case.
+    /// The guest of each name, in lower case and with its site before it.
     private let holders: [String: GuestID]
 
     /// Gives each guest a name. Of guests with one name, the one whose VM has it keeps it; else the
@@ -29,15 +29,18 @@ struct WantedFields: Sendable {
         let ranked = guests.values.map { (Self.rank(of: $0, named: present($0.id)), $0) }
         for (_, guest) in ranked.sorted(by: { ($0.0, $0.1.id) < ($1.0, $1.1.id) }) {
             var name = Self.plainName(of: guest)
-            if name.isEmpty || !taken.insert(name.lowercased()).inserted {
+            let site = guest.id.site
+            if name.isEmpty || !taken.insert(site.qualifying(name.lowercased())).inserted {
                 let suffix = " (\(guest.id.vmid.number))"
                 name = name.prefix(Self.maximumNameLength - suffix.count) + suffix
-                taken.insert(name.lowercased())
+                taken.insert(site.qualifying(name.lowercased()))
             }
             names[guest.id] = name
         }
         self.names = names
-        holders = names.reduce(into: [:]) { $0[$1.value.lowercased()] = $1.key }
+        holders = names.reduce(into: [:]) {
+            $0[$1.key.site.qualifying($1.value.lowercased())] = $1.key
+        }
     }
 
     /// The guest's name as NetBox would store it, which trims white space from both ends.
@@ -55,7 +58,7 @@ struct WantedFields: Sendable {
 
     /// Another guest's VM gets this name.
     func isName(_ name: String, ofOtherThan guest: GuestID) -> Bool {
-        holders[name.lowercased()].map { $0 != guest } ?? false
+        holders[guest.site.qualifying(name.lowercased())].map { $0 != guest } ?? false
     }
 
     /// The fields that the operator lets pipam write.

@@ -68,8 +68,9 @@ struct NetBoxContext: Sendable {
     /// The ids of VRFs, keyed by their names converted to routing domains, which allow fewer
     /// characters.
     private var vrfsBySpelling: [RoutingDomain: [Int]] = [:]
-    /// The names of the devices in our cluster by id; `nil` if the token may not view devices.
-    var devices: [Int: String]? = [:]
+    /// The devices in our clusters, by id.
+    var devices: [Int: (name: String, cluster: Int)] = [:]
+    var mayViewDevices = true
     /// Slugs of tags, by their names and slugs in lower case.
     private(set) var tags: [String: String] = [:]
     /// Names and slugs in lower case of tags that NetBox allows only for other kinds of objects.
@@ -81,8 +82,9 @@ struct NetBoxContext: Sendable {
     var groups: Set<Int> = []
     /// Those of `groups` that have no scope at all.
     var globalGroups: Set<Int> = []
-    /// VLANs that NetBox lets the cluster's site use, since they are for its region or site group.
-    var vlansAround: Set<Int> = []
+    /// For the id of each cluster of ours: the VLANs that NetBox lets its site use, since they are
+    /// for its region or site group.
+    var vlansAround: [Int: Set<Int>] = [:]
     private var prefixes: [Int: Set<CIDR>] = [:]
     /// The key in `prefixes` for those that are in no VRF.
     private static let globalTable = 0
@@ -102,9 +104,10 @@ struct NetBoxContext: Sendable {
     }
 
     /// The id of the one device that has a host's name, alone or before a domain.
-    func device(of node: String) -> Int? {
-        let named = (devices ?? [:]).filter { _, name in
-            name.lowercased().split(separator: ".").first == node.lowercased()[...]
+    func device(of node: String, in cluster: Cluster?) -> Int? {
+        let named = devices.filter { _, device in
+            device.cluster == cluster?.row.id
+                && device.name.lowercased().split(separator: ".").first == node.lowercased()[...]
         }
         return named.count == 1 ? named.first?.key : nil
     }
@@ -179,7 +182,9 @@ struct NetBoxContext: Sendable {
             vlan.group.flatMap { groupScopes[$0] }, vlan.site.map { Scope(.site, $0) },
         ].compactMap(\.self)
         return scopes.first { scope in
-            own.contains(scope) || scope.kind.isAroundSites && vlansAround.contains(vlan.id)
+            own.contains(scope)
+                || scope.kind.isAroundSites
+                    && vlansAround[cluster.row.id]?.contains(vlan.id) == true
         }?.kind
     }
 }

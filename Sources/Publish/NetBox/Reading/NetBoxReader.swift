@@ -27,7 +27,9 @@ struct NetBoxView: Sendable {
 
     /// Whether a VM is in the cluster that VMs go into.
     func isInOwnCluster(_ vm: NetBoxRow, _ settings: NetBoxSettings) -> Bool {
-        vm.fields[.cluster] == context.place(of: settings).map { "\(context.clusters[$0].row.id)" }
+        let site = (vm.mark ?? vm.releasedMark)?.site ?? settings.site
+        return vm.fields[.cluster]
+            == context.place(of: settings.at(site)).map { "\(context.clusters[$0].row.id)" }
     }
 
     /// Whether a NIC is in a VLAN whose number its interface does not show.
@@ -48,8 +50,10 @@ struct NetBoxReader: Sendable {
     let client: NetBoxClient
 
     /// Reads what guests refer to. Throws if NetBox lacks the custom fields for marks.
+    ///
+    /// - Parameter sites: as marks name them.
     func context(
-        for settings: NetBoxSettings, needsVLANs: Bool
+        for settings: NetBoxSettings, sites: [SiteID] = [.lone], needsVLANs: Bool
     ) async throws(ProviderError) -> NetBoxContext {
         var context = NetBoxContext()
         let clusters = try await client.list(
@@ -63,18 +67,19 @@ struct NetBoxReader: Sendable {
                     scope: scope, site: scope?.kind == .site ? scope?.id : nil)
             }
         }
-        let mark = GuestMark(settings.cluster)
-        if let interim = settings.interim,
-            !context.clusters.contains(where: { $0.row.mark == mark }),
-            let place = context.clusters.firstIndex(where: { $0.row.mark == GuestMark(interim) })
-        {
+        for site in sites {
+            let mark = GuestMark(settings.cluster, at: site)
+            guard let interim = settings.interim.map({ GuestMark($0, at: site) }),
+                !context.clusters.contains(where: { $0.row.mark == mark }),
+                let place = context.clusters.firstIndex(where: { $0.row.mark == interim })
+            else { continue }
             context.clusters[place].row.assume(mark)
         }
-        let own = context.place(of: settings)
-        if let own, settings.fields.contains(.device) {
-            context.devices = try await devices(in: context.clusters[own].row.id)
+        let own = sites.compactMap { context.place(of: settings.at($0)) }
+        for place in own where settings.fields.contains(.device) {
+            try await readDevices(&context, in: context.clusters[place].row.id)
         }
-        if own == nil {
+        if own.count < sites.count {
             context.clusterType = try await client.list(.clusterType, fields: "id,slug").first {
                 $0["slug"]?.text == NetBoxContext.clusterTypeSlug
             }?["id"]?.integer
@@ -90,15 +95,16 @@ struct NetBoxReader: Sendable {
         return context
     }
 
-    /// The names of a cluster's devices, keyed by id; `nil` if the token may not view devices.
-    private func devices(in cluster: Int) async throws(ProviderError) -> [Int: String]? {
-        try await client.listIfPermitted(
-            .device, fields: "id,name,cluster", where: [("cluster_id", "\(cluster)")]
-        )?.reduce(into: [:]) { devices, value in
-            guard value["cluster"]?["id"]?.integer == cluster, let id = value["id"]?.integer else {
-                return
-            }
-            devices[id] = value["name"]?.text
+    /// Reads a cluster's devices into a context, if the token may view devices.
+    private func readDevices(_ context: inout NetBoxContext, in cluster: Int)
+        async throws(ProviderError)
+    {
+        let values = try await client.listIfPermitted(
+            .device, fields: "id,name,cluster", where: [("cluster_id", "\(cluster)")])
+        context.mayViewDevices = values != nil
+        for value in values ?? [] where value["cluster"]?["id"]?.integer == cluster {
+            guard let id = value["id"]?.integer, let name = value["name"]?.text else { continue }
+            context.devices[id] = (name, cluster)
         }
     }
 
@@ -122,9 +128,9 @@ struct NetBoxReader: Sendable {
 
     /// Reads the VLANs and their groups into a context.
     ///
-    /// - Parameter own: the index of our cluster.
+    /// - Parameter own: the indexes of our clusters.
     func readVLANs(
-        _ context: inout NetBoxContext, for own: Int?
+        _ context: inout NetBoxContext, for own: [Int]
     ) async throws(ProviderError) {
         context.groups = []
         context.globalGroups = []
@@ -142,7 +148,13 @@ struct NetBoxReader: Sendable {
                 id: id, number: number, group: $0["group"]?["id"]?.integer,
                 site: $0["site"]?["id"]?.integer)
         }
-        guard let own else { return }
+        for place in own { try await readScope(&context, ofCluster: place) }
+    }
+
+    /// Reads the site of a cluster, and the VLANs of the places around that.
+    private func readScope(_ context: inout NetBoxContext, ofCluster own: Int)
+        async throws(ProviderError)
+    {
         if let scope = context.clusters[own].scope, scope.kind == .location {
             context.clusters[own].site = try await site(ofLocation: scope.id)
         }
@@ -150,7 +162,7 @@ struct NetBoxReader: Sendable {
         guard let site = context.clusters[own].site,
             context.groupScopes.values.contains(where: \.kind.isAroundSites)
         else { return }
-        context.vlansAround = Set(
+        context.vlansAround[context.clusters[own].row.id] = Set(
             try await client.list(
                 .vlan, fields: "id", where: [("available_at_site", "\(site)")]
             ).compactMap { $0["id"]?.integer })

@@ -6,7 +6,8 @@ import JSON
 /// A placeholder for an object that the plan creates, so that later operations can refer to it.
 enum NetBoxPlace: Hashable, Sendable {
     case clusterType
-    case cluster
+    /// The cluster of a site, as marks name it.
+    case cluster(SiteID)
     case vm(GuestMark)
     case interface(GuestMark, String)
     case macAddress(GuestMark, String)

@@ -34,7 +34,7 @@ struct PHPIPAMComparison {
         plan = Plan(place: PHPIPAMSettings.name)
     }
 
-    func mark(of id: GuestID) -> GuestMark { GuestMark(id, of: settings.cluster) }
+    func mark(of id: GuestID) -> GuestMark { request.mark(of: id, in: settings.cluster) }
 
     mutating func compare() -> Plan {
         plan.server = "phpIPAM"

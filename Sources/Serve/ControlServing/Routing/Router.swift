@@ -10,6 +10,9 @@ package protocol ControlHost: Sendable {
     /// ReadIndex). Throws `unavailable` without a quorum.
     func catchUp() async throws(ControlError)
 
+    /// What applies to the users of this host's Proxmox; `nil` while there is one site.
+    func loginLimit() async -> LoginLimit?
+
     /// Returns the leader's answer as JSON, or throws its error; `nil` if this host is to answer.
     func forwardToLeader<Answer>(_ call: ControlCall<Answer>) async throws(ControlError) -> [UInt8]?
 }
@@ -18,7 +21,7 @@ package protocol ControlHost: Sendable {
 package struct Router: Sendable {
     package let routes: [Route]
     let events: EventBuffer
-    private let host: any ControlHost
+    let host: any ControlHost
 
     /// Adds the routes for the stream of events and for the OpenAPI document.
     package init(_ routes: [Route], events: EventBuffer, host: any ControlHost) {
@@ -86,7 +89,7 @@ extension ControlEndpoint {
     /// Whether requests must wait until the agent has loaded its state, since an empty state would
     /// give wrong answers. Status and cluster operations do not: they diagnose or fix a missing
     /// state.
-    fileprivate var needsState: Bool {
+    var needsState: Bool {
         !isStatus && !path.hasPrefix(ClusterAPI.status.endpoint.path)
     }
 }

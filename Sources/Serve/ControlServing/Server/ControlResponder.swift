@@ -98,7 +98,13 @@ struct ControlResponder: Sendable {
     ) async throws(ControlError) -> (Route, RequestFields, RemoteCaller?) {
         let (route, path, query) = try router.route(request.method, request.target)
         try access.check(route.endpoint, by: peer)
-        let caller = settings.isForWeb ? try RemoteCaller.admit(request, to: route.endpoint) : nil
+        var caller: RemoteCaller?
+        if settings.isForWeb {
+            // Only the state says at which site this host is.
+            if route.endpoint.needsState { try await router.host.awaitState() }
+            caller = try RemoteCaller.admit(
+                request, to: route.endpoint, within: await router.host.loginLimit())
+        }
         let limit = route.uploadLimit ?? ControlSettings.maximumBodyOctets
         let body = route.endpoint.kind == .action ? try await body(of: request, limit: limit) : []
         return (route, try RequestFields(path: path, query: query, body: body, for: route), caller)

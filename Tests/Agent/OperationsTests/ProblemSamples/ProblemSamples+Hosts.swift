@@ -29,6 +29,9 @@ extension ProblemSamples {
             "/etc/pipam/config.toml:3: colect_interval: unknown key; did you mean collect_interval?"
         return [
             .agentStopped, .clockOff(bySeconds: 3_660), .twoHosts,
+            .siteAway(SiteID("lab") ?? .lone, sinceSeconds: now - 3_600),
+            .twoHomes("lab", "office"),
+            .homeUnreachable(SiteID("office") ?? .lone, voters: [("office:pve", "10.77.0.1:8553")]),
             .statesDiffer(on: ["pve3"], isDecided: true),
             .statesDiffer(on: ["pve1", "pve2"], isDecided: false),
             .zonesNotServed(reason: "the table of names is full"),
@@ -45,7 +48,9 @@ extension ProblemSamples {
                 .guestsNotRecorded, error: PlainError(description: "no answer from the cluster")),
             .noCluster(.root), .noCluster(.otherMember),
             .joinRefused(reason: "TLS ended: certificate expired", .otherMember), .membersTooOld,
-            .hostRemoved(reportedBy: "pve2"), .notAdmitted, .awaitsReplacement("pve3"),
+            .hostRemoved(reportedBy: "pve2"),
+            .hostRemoved(reportedBy: "office:pve", isAtSite: true), .notAdmitted,
+            .awaitsReplacement("pve3"),
             .hostRolledBack("pve3", survivor: nil), .hostRolledBack("pve2", survivor: "pve1"),
             .twoClusters(beside: "pve2", own: "pve1"),
             .twoClusters(directory: "/etc/pve/priv/pipam", of: "287ee8cfadb097139ada73502946dd42"),

@@ -20,7 +20,7 @@ enum EntryKind: Hashable {
 
     enum Members: CaseIterable {
         case found, report, requestJoin, allowReplacement, raiseLevel, keepSecret, shareSecret
-        case advance, turnClockBack, addSite
+        case advance, turnClockBack, addSite, changeSite
     }
 
     enum Settings: CaseIterable {
@@ -73,6 +73,7 @@ extension Command.Body {
         case .advance: .members(.advance)
         case .turnClockBack: .members(.turnClockBack)
         case .addSite: .members(.addSite)
+        case .changeSite: .members(.changeSite)
         case .configure: .settings(.configure)
         case .settleSettings: .settings(.settle)
         case .changeNetwork: .settings(.changeNetwork)

@@ -79,6 +79,9 @@ extension RandomLog {
         case .addSite:
             try addSite()
             return nil
+        case .changeSite:
+            try changeSites()
+            return nil
         }
     }
 

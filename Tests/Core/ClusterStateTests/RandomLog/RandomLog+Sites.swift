@@ -18,7 +18,13 @@ extension RandomLog {
     func addSite() throws {
         let home = state.sites.home == .lone ? TwoSites.Site.office.id : state.sites.home
         let site = try #require(SiteID("site\(newNumber())"))
-        try submit(.addSite(SiteAddition(site, beside: home)))
+        var addition = SiteAddition(site, beside: home)
+        addition.homeAuthorities = ["the CA of \(home)"]
+        addition.content.authorities = ["the CA of \(site)"]
+        addition.content.rules = SiteRules(state.settings.naming)
+        addition.content.guests = [try ClusterUnderTest.report(100, on: "pve1", "\(address())")]
+        addition.separatePorts = oneIn(2) ? ["vmbr9"] : []
+        try submit(.addSite(addition))
         guard state.sites.contains(site) else { return }
         let number = newNumber()
         let member = Member(
@@ -28,6 +34,32 @@ extension RandomLog {
             context: MembershipContext(timeSeconds: cluster.time, member: member).encoded(),
             voters: state.voters, learners: state.learners + [member.replica])
         try append(.membership(change), as: .log(.join))
+    }
+
+    /// Changes a site in every way, and may then remove it.
+    func changeSites() throws {
+        guard let site = try pick(after: .members(.addSite), { state.sites.others.sorted() }) else {
+            return
+        }
+        var rules = SiteRules(state.settings.naming)
+        rules.filter = GuestFilter(skippedTags: [label()])
+        rules.usesHostNames = oneIn(2)
+        let seats = state.members(at: site).map {
+            SiteAttendance.Seat($0.node, on: $0.host.name, silentSeconds: any(nil, 40, 4_000))
+        }
+        let changes: [SiteChange] = [
+            .rules(site, rules), .logins(site, any(.look, .change)),
+            .attendance(site, SiteAttendance().updated(by: seats, atSeconds: cluster.time)),
+            .close(untilSeconds: cluster.time + 300), .close(untilSeconds: 0),
+        ]
+        for change in changes { try submit(.changeSite(change)) }
+        let gone = Set(state.members(at: site).map(\.replica))
+        guard oneIn(2), gone.isDisjoint(with: state.voters) else { return }
+        let change = try MembershipChange(
+            context: MembershipContext(timeSeconds: cluster.time).encoded(), voters: state.voters,
+            learners: state.learners.filter { !gone.contains($0) })
+        try append(.membership(change), as: .log(.leave))
+        try submit(.changeSite(.remove(site)))
     }
 }
 

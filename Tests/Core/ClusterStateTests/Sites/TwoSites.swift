@@ -18,11 +18,15 @@ struct TwoSites {
 
     var state: ReplicatedState { cluster.state }
 
+    /// - Parameter rules: lab's own; by default the same as office's.
     /// - Parameter prepare: what happens at office while it is alone.
-    init(before prepare: (inout ClusterUnderTest) throws -> Void = { _ in }) throws {
+    init(
+        rules: SiteRules? = nil, before prepare: (inout ClusterUnderTest) throws -> Void = { _ in }
+    ) throws {
         cluster = try ClusterUnderTest(["pve"])
         try prepare(&cluster)
-        let addition = SiteAddition(Site.lab.id, beside: Site.office.id)
+        var addition = SiteAddition(Site.lab.id, beside: Site.office.id)
+        addition.content.rules = rules ?? SiteRules(cluster.settings.naming)
         #expect(try cluster.apply(.addSite(addition), by: 1) == .done)
         let member = Member(
             node: ClusterUnderTest.node(2), replica: 102, name: "pve", site: Site.lab.id,
@@ -64,6 +68,21 @@ struct TwoSites {
     mutating func destroy(_ number: UInt32, at site: Site) throws {
         let id = try #require(guest(number, at: site)).guest.id
         #expect(try apply(.reportGone([id]), by: site) == .done)
+    }
+
+    /// A site claims an address in 10.0.0.0/8.
+    mutating func claim(_ key: String, at site: Site) throws {
+        var request = ClaimRequest(
+            pool: ClaimPool(try #require(CIDR("10.0.0.0/8"))), key: .token(key),
+            strategy: .sequential)
+        request.site = site.id
+        #expect(try apply(.claim(request), by: site).refusal == nil)
+    }
+
+    /// Removes lab's member, and then the site.
+    mutating func removeLab() throws {
+        try cluster.change(MembershipContext(timeSeconds: cluster.time), voters: [101])
+        #expect(try apply(.changeSite(.remove(Site.lab.id)), by: .office) == .done)
     }
 
     func guest(_ number: UInt32, at site: Site) -> GuestEntry? {

@@ -134,7 +134,8 @@ extension Problem {
             details: "\(verbatim: reason)", remedies: ["see Add a host in \(clusterManual)"])
     }
 
-    static func hostRemoved(reportedBy member: String?) -> Problem {
+    /// - Parameter isAtSite: its site is not home, and may have been removed as a whole.
+    static func hostRemoved(reportedBy member: String?, isAtSite: Bool = false) -> Problem {
         let source = member.map { ", as \($0) says" } ?? ""
         return Problem(
             .hostRemoved, .agent,
@@ -142,7 +143,8 @@ extension Problem {
             this host was removed from the cluster\(source): it changes nothing, and answers DNS \
             with old records
             """,
-            remedies: [.joinAgain])
+            remedies: (isAtSite ? ["if its whole site was removed, run `pipamctl site leave`"] : [])
+                + [.joinAgain])
     }
 
     /// This host has no state, and no member that could let it in has a leader.

@@ -1,0 +1,160 @@
+package import Control
+import ControlText
+import ResolverSetup
+import TerminalText
+
+/// The dialogs of `pipamctl site`: each shows what will happen, asks, and then does it.
+package struct SiteProcedure {
+    /// How long a restarted agent may take to be a member of its new cluster.
+    private static let timeout = Duration.seconds(60)
+
+    private let session: SessionOptions
+    private var client: ControlClient { ControlClient(socketPath: session.socket) }
+
+    package init(_ session: SessionOptions) { self.session = session }
+
+    /// The name for this installation, if it has none yet and a person can be asked for one.
+    package func askForName(beside site: String) async throws -> String? {
+        guard session.isAsked,
+            let proposed = try await client.answer(to: SiteAPI.list()).proposedName
+        else { return nil }
+        let standard = proposed == site.lowercased() ? "home" : proposed
+        return try questions.ask("This installation becomes a site too. Its name", standard) { $0 }
+    }
+
+    /// `pipamctl site join`
+    ///
+    /// - Parameter token: returns the token.
+    /// - Parameter resolver: the recipe to print at the end.
+    package func join(
+        _ options: SiteJoinRequest, token: () throws -> String, resolver: String?
+    ) async throws(EarlyEnd) {
+        try await session.run {
+            let recipe = try resolver.map(ResolverRecipes().name).flatMap(ResolverKind.init)
+            var request = options
+            request.token = try token()
+            request.dryRun = true
+            var preview = try await client.answer(to: SiteAPI.join(request))
+            guard !preview.isMember else {
+                return try session.say([
+                    "This is the site \(preview.site) of \(preview.home) already."
+                ])
+            }
+            let service = try AgentService()
+            try service.switchCluster(nil)
+            if session.isAsked, !session.dryRun { try await settleNetworks(&preview, &request) }
+            try session.say(preview.previewLines)
+            try session.confirm(isSure: preview.lostNames.isEmpty)
+            request.dryRun = false
+            let answer = try await client.answer(to: SiteAPI.join(request))
+            guard try await switchCluster(answer.switch, service) else { return }
+            try session.say([
+                "\(answer.site) has joined \(answer.home). pipamctl site list shows both."
+            ])
+            try await conclude(forwarding: preview.newZones, recipe)
+        }
+    }
+
+    /// Asks about each prefix that may stand for two networks.
+    private func settleNetworks(_ preview: inout SiteJoinAnswer, _ request: inout SiteJoinRequest)
+        async throws
+    {
+        let given = request.separate
+        for network in preview.networks where !network.isSeparate {
+            guard let doubt = network.doubt else { continue }
+            try session.say(["Both sites have \(network.prefix), but \(doubt)."])
+            if try questions.ask("Are these two different networks", "no", SetupQuestions.isYes) {
+                request.separate.append(network.prefix)
+            }
+        }
+        if request.separate != given {
+            preview = try await client.answer(to: SiteAPI.join(request))
+        }
+        preview.networks = preview.networks.map {
+            .init(prefix: $0.prefix, doubt: nil, isSeparate: $0.isSeparate)
+        }
+    }
+
+    /// `pipamctl site leave`
+    package func leave(force: Bool) async throws(EarlyEnd) {
+        try await session.run {
+            let preview = try await client.answer(
+                to: SiteAPI.leave(.init(force: force, dryRun: true)))
+            let service = try AgentService()
+            try service.switchCluster(nil)
+            try session.say(preview.previewLines)
+            try session.confirm(isSure: false)
+            let answer = try await client.answer(to: SiteAPI.leave(.init(force: force)))
+            let isRunning = try await switchCluster(answer.switch, service)
+            if isRunning { try session.say(["\(answer.site) is a pipam of its own."]) }
+            try session.say(answer.adviceLines)
+            if isRunning { try await conclude(forwarding: answer.domains, nil) }
+        }
+    }
+
+    /// `pipamctl site remove`
+    package func remove(_ site: String) async throws(EarlyEnd) {
+        try await session.run {
+            let own = try await client.answer(to: SiteAPI.list()).own
+            guard own?.name != site.lowercased() || own?.isHome == true else {
+                throw ControlError.conflict(
+                    "this host is at the site \(site)", remedy: "run pipamctl site leave")
+            }
+            try session.say(
+                try await client.answer(to: SiteAPI.remove(.init(site: site, dryRun: true)))
+                    .previewLines)
+            try session.confirm(isSure: false)
+            let answer = try await client.answer(to: SiteAPI.remove(.init(site: site)))
+            try session.say(
+                [
+                    "\(answer.site) is removed. If its hosts still run, run there: pipamctl site leave"
+                ] + answer.adviceLines)
+        }
+    }
+
+    private var questions: SetupQuestions { SetupQuestions(given: .init(), isAsked: true) }
+
+    /// Writes the switch, and restarts the agent. Returns whether that runs in its new cluster.
+    private func switchCluster(_ change: String?, _ service: AgentService) async throws -> Bool {
+        let former = try await client.answer(to: ClusterAPI.status()).id
+        try service.switchCluster(change ?? "")
+        guard service.isManaged else {
+            try session.say([
+                "systemd does not run here. When the agent has ended, run pipam enroll, and start it again."
+            ])
+            return false
+        }
+        try service.applySettings(isOwnFileChanged: false, restarts: true)
+        let deadline = ContinuousClock.now + Self.timeout
+        while ContinuousClock.now < deadline {
+            let status = try? await client.answer(to: ClusterAPI.status())
+            if status?.standing == .member, status?.id != former, status?.leader != nil {
+                return true
+            }
+            try await Task.sleep(for: .milliseconds(200))
+        }
+        StandardStreams.complain(
+            "pipamctl: the agent is no member yet, and goes on trying",
+            remedy: "pipamctl status says what it waits for")
+        throw EarlyEnd.needsAttention
+    }
+
+    /// Prints what firewalls and resolvers need from now on.
+    private func conclude(forwarding zones: [String], _ recipe: ResolverKind?) async throws {
+        try StandardStreams.emit(prose: await FirewallAdvice.text(from: client))
+        if let recipe { return try await ResolverRecipes.show(recipe, client) }
+        guard !zones.isEmpty else { return }
+        try session.say(
+            ["Your resolvers have to forward these zones to pipam, if they do not yet:"]
+                + zones.map { "  \($0)" }
+                + ["For the lines that do so: pipamctl resolver"])
+    }
+}
+
+extension ControlClient {
+    /// The name of home if this host is at another site; `nil` if not, or if no agent answers.
+    func otherHome() async -> String? {
+        let list = try? await answer(to: SiteAPI.list())
+        return list?.own?.isHome == false ? list?.home?.name : nil
+    }
+}

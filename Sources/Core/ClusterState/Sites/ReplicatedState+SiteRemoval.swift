@@ -1,0 +1,67 @@
+package import Inventory
+import Problems
+import Zones
+
+extension ReplicatedState {
+    /// The claims that were made for a site, sorted by address.
+    package func claims(at site: SiteID) -> [Claim] {
+        claims.filter { $0.site == site }.sorted { $0.scopedAddress < $1.scopedAddress }
+    }
+
+    /// Forgets a site. Its networks stay, since people may have entries there. If one site is left
+    /// that was there before the others, it loses its name.
+    mutating func remove(_ site: SiteID) -> CommandResult {
+        guard members(at: site).isEmpty else {
+            return (.refused(.unusableSite(.siteWithMembers(site))), [])
+        }
+        removeGuestsAndClaims(at: site)
+        zones.followOperator()
+        var changes = applySteps([], by: nil)
+        sdn.remove(site)
+        links = links.filter { $0.key.site != site }
+        hosts.removeAll { $0.site == site }
+        pendingJoins = pendingJoins.filter { $0.value.request.host.site != site }
+        replaceable = replaceable.filter { $0.site != site }
+        orphanedAliases.removeAll { $0.vmid.site == site }
+        for key in mutes.sorted where key.head == site.name && key.code == ProblemCode.siteAway.name
+        {
+            mutes[key] = false
+        }
+        sites.remove(site)
+        let pending = pendingSettings?.settings
+        changes +=
+            replaceSettings(by: configuredSettings.without(site), mayWait: false, as: .approved)
+            .changes
+        if let pending { changes += replaceSettings(by: pending.without(site)).changes }
+        if sites.others.isEmpty, sites.first == sites.home, settings.naming.sites.isEmpty {
+            sites.homeDetails.authorities = []
+            self = renamingSite(sites.home, to: .lone)
+        }
+        return (.done, changes)
+    }
+
+    /// The site may go on in the same network, so its addresses are given out last.
+    private mutating func removeGuestsAndClaims(at site: SiteID) {
+        let own = claims(at: site)
+        for claim in own { claimStore.removeWithReservations(claim) }
+        claimStore.recordEnded(own, claimContext)
+        for id in guests(at: site) {
+            let used = (guests[id]?.usedAddresses ?? []).sorted().filter {
+                endedClaim(on: $0) == nil && AddressClass.rejection(of: $0.address) == nil
+            }
+            let ended = used.compactMap {
+                endedClaim(remembering: $0, as: .token("\($0.address) of the former site \(site)"))
+            }
+            claimStore.recordEnded(ended, claimContext)
+            remove(id)
+        }
+    }
+}
+
+extension ClusterSettings {
+    fileprivate func without(_ site: SiteID) -> ClusterSettings {
+        var rest = self
+        rest.naming.sites[site] = nil
+        return rest
+    }
+}

@@ -1,0 +1,135 @@
+package import Control
+import TerminalText
+
+extension SiteListAnswer: TabularAnswer {
+    package static var headings: [String] { ["SITE", "STATE", "GUESTS", "LOGINS", "HOSTS"] }
+
+    package var text: String {
+        guard !sites.isEmpty else {
+            return
+                "This Proxmox installation is the only one. To add another: pipamctl site invite NAME\n"
+        }
+        var table = TextTable(Self.headings, minor: ["LOGINS"], whole: ["SITE"])
+        for site in sites {
+            let silence = site.silentSince.map { "silent since \(Wording.past($0, now: time))" }
+            table.append(
+                site.name, silence ?? (site.isHome ? "home" : "up"), "\(site.guests)",
+                site.logins.rawValue, Wording.list(site.hosts))
+        }
+        return table.text
+    }
+}
+
+extension SiteInviteAnswer {
+    /// The text for the operator. The token is alone on the first line, which is all that `pipamctl
+    /// site join -` reads.
+    package var text: String {
+        let lines = [
+            token, "",
+            "With this token, one Proxmox installation can join \(home) as the site \(site), until "
+                + "\(Wording.time(expiresAt)).",
+            "Root there can then change everything, and read all keys.",
+            "Its hosts must reach \(addresses.joined(separator: ", ")) over TCP, and be reached on that port.",
+            "As root on one of them, run this and paste the token:", "  pipamctl site join -",
+        ]
+        return lines.map { $0.printable + "\n" }.joined()
+    }
+}
+
+extension SiteJoinAnswer {
+    /// What the owner agrees to, a line each.
+    package var previewLines: [String] {
+        let place =
+            formerDomains.isEmpty ? "" : ", in place of \(Wording.all(formerDomains.map(\.name)))"
+        var lines = [
+            "\(site) has \(Wording.count(guests, "guest")). "
+                + (domains.isEmpty
+                    ? "None is in a network that has a domain yet."
+                    : "They get their names in \(Wording.all(domains))\(place).")
+        ]
+        lines += formerDomains.map { domain in
+            domain.endsAt.map { "Their names in \(domain.name) work until \(Wording.day($0))." }
+                ?? "Their names in \(domain.name) end at once, since \(home) uses that domain too."
+        }
+        lines += renames.map { "\($0.from) is taken, so \($0.subject) becomes \($0.to)." }
+        if renameCount > renames.count {
+            lines.append("So do \(renameCount - renames.count) more.")
+        }
+        if !lostNames.isEmpty { lines.append("These names end: \(Wording.first(lostNames)).") }
+        if !gainedNames.isEmpty {
+            lines.append(
+                "Guests of \(home) in its networks get names too: \(Wording.first(gainedNames)).")
+        }
+        return lines + networks.map(line) + warnings + [
+            "Root at either site can then change everything, and read all keys.",
+            "The Proxmox users of \(home) have their rights over \(site) too. Those of \(site) have none, except root.",
+            "While \(home) cannot be reached, \(site) answers DNS, but its new guests get no names.",
+            "The agents of \(site) restart, which interrupts their DNS for some seconds.",
+        ]
+    }
+
+    private func line(_ network: CommonPrefix) -> String {
+        guard !network.isSeparate else {
+            return
+                "\(network.prefix) is another network at \(site), and gets the routing domain \(site)."
+        }
+        let doubt = network.doubt.map {
+            " But \($0): if these are two networks, add --separate \(network.prefix)"
+        }
+        return "Both sites are in \(network.prefix)." + (doubt ?? "")
+    }
+}
+
+extension SiteLeaveAnswer {
+    /// What the owner agrees to, a line each.
+    package var previewLines: [String] {
+        [
+            "\(site) becomes a pipam of its own. Its \(Wording.count(guests, "guest")) get their "
+                + "names in \(Wording.all(domains)), and lose those that they have now.",
+            "It keeps the edits of \(Wording.count(editedGuests, "guest")), \(Wording.count(claims, "claim")), "
+                + "and a copy of its networks with \(Wording.count(entries, "entry", "entries")).",
+            "All other records, zones, keys and the history stay with \(home).",
+        ]
+            + sharedNetworks.map {
+                "\(home) goes on giving out addresses of \($0), so \(site) gives out none until it has a range."
+            } + ["The agents of \(site) restart, which interrupts their DNS for some seconds."]
+    }
+
+    /// What is left to do afterwards, a line each.
+    package var adviceLines: [String] {
+        let removal = [
+            "If \(home) still lists this site, run there:", "  pipamctl site remove \(site)",
+        ]
+        let ranges =
+            ["Give each side a range of its own, here and at \(home):"]
+            + sharedNetworks.map { "  pipamctl network set \($0) --range FIRST-LAST" }
+        return (isHomeTold ? [] : removal) + (sharedNetworks.isEmpty ? [] : ranges)
+    }
+}
+
+extension SiteRemoveAnswer {
+    /// What goes, a line each.
+    package var previewLines: [String] {
+        let more = nameCount > names.count ? ["  and \(nameCount - names.count) more"] : []
+        return [
+            "The site \(site) goes, with \(Wording.count(hosts.count, "host")), "
+                + "\(Wording.count(guests, "guest")), the edits of \(editedGuests) of them, and "
+                + "\(Wording.count(claims, "claim")). That cannot be undone."
+        ] + (names.isEmpty ? [] : ["These names end:"]) + names.map { "  \($0)" } + more
+            + ["Its networks and their entries stay. Its addresses are given out last."]
+            + ipamServers.map { "Its guests stay at \($0), without pipam's mark." }
+    }
+
+    /// The keys to replace, a line each.
+    package var adviceLines: [String] {
+        let commands =
+            keys.map { "  pipamctl key set \($0) --new-secret" }
+            + signedZones.map { "  pipamctl zone dnssec roll \($0)" }
+        return commands.isEmpty
+            ? [] : ["Root at \(site) could read these keys. To replace them:"] + commands
+    }
+}
+
+extension Wording {
+    fileprivate static func all(_ texts: [String]) -> String { texts.joined(separator: " and ") }
+}
