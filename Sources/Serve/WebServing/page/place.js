@@ -1,5 +1,7 @@
 // Where the user is, which the URL says whole, and links to other places.
 
+import { referenceOf } from './words.js';
+
 /**
  * @typedef {object} Session The answer of `GET /session`.
  * @property {string} user
@@ -45,6 +47,9 @@ export function linkHere(values) {
 /** @param {{prefix: string, routing_domain: string}} network */
 export const networkLink = ({ prefix, routing_domain: domain }) =>
   linkTo(`networks/${prefix}`, { routing_domain: domain !== 'global' && domain });
+
+/** @param {{vmid?: number, site?: string}} guest */
+export const guestLink = (guest) => linkTo(`guests/${referenceOf(guest)}`);
 
 /** The most rows that a list shows. */
 export const MOST_ROWS = 10000;

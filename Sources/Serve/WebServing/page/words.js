@@ -19,8 +19,29 @@ export function amount(count, one = '', many = one && `${one}s`) {
   return `${count.toLocaleString('en')} ${count === 1 ? one : many}`.trim();
 }
 
-/** @param {{vmid: number, name?: string}} guest */
-export const guestName = ({ vmid, name }) => name || `Guest ${vmid}`;
+/**
+ * A VMID or a host as people write it: "lab:100", or "100" while sites have no names.
+ *
+ * @param {string | undefined} site
+ * @param {string | number | undefined} name One that has its site already stays so.
+ */
+export const atSite = (site, name) =>
+  site && !`${name}`.includes(':') ? `${site}:${name}` : `${name}`;
+
+/** @param {{vmid?: number, site?: string}} guest Returns what tells it from all others. */
+export const referenceOf = ({ vmid, site }) => atSite(site, vmid);
+
+/** @param {{node: string, site?: string}} guest Returns its host as the list of hosts names it. */
+export const hostOf = ({ node, site }) => atSite(site, node);
+
+/** @param {{vmid: number, name?: string}} guest For places that show its site beside it. */
+export const shortName = ({ vmid, name }) => name || `Guest ${vmid}`;
+
+/** @param {{vmid: number, site?: string, name?: string}} guest */
+export function guestName(guest) {
+  if (!guest.site) return shortName(guest);
+  return guest.name ? `${guest.name} (${referenceOf(guest)})` : `Guest ${referenceOf(guest)}`;
+}
 
 /** Compares texts so that web2 is before web10. */
 export const naturally = new Intl.Collator('en', { numeric: true }).compare;

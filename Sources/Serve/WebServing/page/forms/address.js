@@ -5,6 +5,7 @@ import { ask, field, linkField, namesIn, pair } from '../dialog.js';
 import { copyable, element, facts } from '../dom.js';
 import { bitsOf, prefixBits } from '../ip.js';
 import { report, warningNotes } from '../outcome.js';
+import { getSites } from '../sites.js';
 import { undotted } from '../words.js';
 import {
   askToConfirm,
@@ -93,9 +94,10 @@ async function offerMove({ address, routing_domain }, { name, aliases, ...given 
  * What a guest needs to fit a new entry.
  *
  * @param {import('../types.js').GuestNetworkSettings} settings
+ * @param {import('../sites.js').Sites} sites The settings are for the bridges of the page's own.
  * @param {string} [name]
  */
-function proxmoxSettings(settings, name) {
+function proxmoxSettings(settings, sites, name) {
   const { net, ipconfig, bridge, vlan, address, gateway, warning } = settings;
   if (settings.cuts_off_host) {
     return [element('p', {}, 'Make no guest here yet.'), ...warningNotes([`${warning}`])];
@@ -109,8 +111,9 @@ function proxmoxSettings(settings, name) {
     ['A VM’s net0', copyable(nic.filter(Boolean).join(','))],
     ['A VM’s ipconfig0', copyable(ipconfig)],
   ]);
+  const where = sites.areSeveral ? ` at the site ${sites.own}` : '';
   return [
-    element('p', {}, 'If it is to be a guest, fill in these fields in Proxmox:'),
+    element('p', {}, `If it is to be a guest${where}, fill in these fields in Proxmox:`),
     ...warningNotes(warning ? [warning] : []),
     facts([
       ['Hostname or Name', name && copyable(name)],
@@ -135,12 +138,15 @@ async function addEntry({ address, routing_domain }, values, seen, warnings = []
   const { name, aliases, mac, note, link } = values;
   const fields = Object.entries({ name, aliases, mac, note, link });
   const given = Object.fromEntries(fields.filter(([, one]) => one));
+  const sites = await getSites();
   try {
     const request = { address, routing_domain, seen, ...given, ...aliasChanges(aliases) };
     return await changeOrReplace('/v1/addresses/add', request, ({ address: got, guest }) => [
       name ? `${name} has ${got}.` : `${got} is reserved.`,
       ...warningNotes(warnings),
-      ...(guest && guest.gateway !== got ? proxmoxSettings(guest, name && asciiName(name)) : []),
+      ...(guest && guest.gateway !== got
+        ? proxmoxSettings(guest, sites, name && asciiName(name))
+        : []),
     ]);
   } catch (error) {
     if (!(error instanceof Failure) || error.status !== 409 || !name) throw error;
@@ -269,7 +275,7 @@ export async function askToReleaseClaim({ address, routing_domain }, holder) {
   /** @type {import('../types.js').AddressListAnswer} */
   const { claims } = await get('/v1/addresses', { subnet: alone, routing_domain });
   if (!claims.length) throw new Failure(404, { error: `${address} is no longer claimed` });
-  const [{ subnet, key, fence, user }] = claims;
+  const [{ subnet, key, fence, user, site }] = claims;
   if (fence !== holder.fence) throw outdated(`the claim of ${address}`);
   const act = async () => {
     const request = { subnet, routing_domain, key, address, fence, user };
@@ -280,6 +286,7 @@ export async function askToReleaseClaim({ address, routing_domain }, holder) {
       warningNotes(answer.warning ? [answer.warning] : []),
     );
   };
-  const text = `It is claimed for ${holder.name || key}, and can then be given to another.`;
+  const whom = (holder.name || key) + (site ? ` at the site ${site}` : '');
+  const text = `It is claimed for ${whom}, and can then be given to another.`;
   ask(`Release ${address}?`, element('p', {}, text), [{ text: 'Release', style: 'danger', act }]);
 }

@@ -4,10 +4,10 @@ import { get, post } from '../api.js';
 import { ask, choice, field, linkField, listOf, namesIn } from '../dialog.js';
 import { element } from '../dom.js';
 import { report, warningNotes } from '../outcome.js';
-import { guestName, undotted } from '../words.js';
+import { guestName, referenceOf, undotted } from '../words.js';
 import { askToConfirm, change, changeOrReplace, outdated, undoOf } from './change.js';
 
-/** @typedef {{vmid: number, name?: string, fingerprint?: number}} Guest */
+/** @typedef {{vmid: number, site?: string, name?: string, fingerprint?: number}} Guest */
 /** @typedef {import('../dialog.js').Values} Values */
 
 /** @param {string[]} names */
@@ -18,20 +18,20 @@ const nameLines = (names) => names.map((name) => element('p', { class: 'mono' },
  *
  * @param {Guest} shown
  */
-async function detailsOf({ vmid, name }) {
+async function detailsOf({ vmid, site, name }) {
   /** @type {import('../types.js').GuestAnswer} */
-  const guest = await get(`/v1/guests/${vmid}`);
-  if (name && name !== guest.name) throw outdated(`guest ${vmid}`);
+  const guest = await get(`/v1/guests/${vmid}`, { site });
+  if (name && name !== guest.name) throw outdated(`guest ${referenceOf(guest)}`);
   return guest;
 }
 
 /** @type {(guest: Guest, request: object, done: string) => ReturnType<changeOrReplace>} */
-const set = ({ vmid, fingerprint: seen }, request, done) =>
-  changeOrReplace(`/v1/guests/${vmid}/set`, { ...request, seen }, done);
+const set = ({ vmid, site, fingerprint: seen }, request, done) =>
+  changeOrReplace(`/v1/guests/${vmid}/set`, { ...request, site, seen }, done);
 
 /** @type {(guest: Guest, request: object, what: string) => ReturnType<change>} */
-const unset = ({ vmid, fingerprint: seen }, request, what) =>
-  change(`/v1/guests/${vmid}/unset`, { ...request, seen }, `You no longer set ${what}.`);
+const unset = ({ vmid, site, fingerprint: seen }, request, what) =>
+  change(`/v1/guests/${vmid}/unset`, { ...request, site, seen }, `You no longer set ${what}.`);
 
 /** @param {Guest} shown */
 export async function askToRename(shown) {
@@ -106,8 +106,8 @@ export async function askToSetLink(shown) {
  * @param {object} request What is no longer set.
  * @param {string} what
  */
-export const askToUnset = ({ vmid, fingerprint: seen }, request, what) =>
-  askToConfirm(`/v1/guests/${vmid}/unset`, { ...request, seen }, {
+export const askToUnset = ({ vmid, site, fingerprint: seen }, request, what) =>
+  askToConfirm(`/v1/guests/${vmid}/unset`, { ...request, site, seen }, {
     question: `Remove ${what}?`,
     verb: 'Remove',
     done: `You no longer set ${what}.`,
@@ -126,7 +126,7 @@ export async function askToHide(shown) {
   const published = guest.names.filter((item) => item.is_published).map((item) => item.value);
   /** @param {Values} values */
   const act = async ({ comment }) => {
-    const request = { comment: comment || undefined, seen: guest.fingerprint };
+    const request = { site: guest.site, comment: comment || undefined, seen: guest.fingerprint };
     /** @type {import('../types.js').GuestHideAnswer} */
     const answer = await post(`/v1/guests/${guest.vmid}/hide`, request);
     const lead = answer.names.length > 0 && element('p', {}, 'It has lost these names:');
@@ -152,8 +152,9 @@ export async function askToHide(shown) {
 export async function askToPublish(shown) {
   const guest = await detailsOf(shown);
   const act = async () => {
+    const request = { site: guest.site, seen: guest.fingerprint };
     /** @type {import('../types.js').GuestHideAnswer} */
-    const answer = await post(`/v1/guests/${guest.vmid}/unhide`, { seen: guest.fingerprint });
+    const answer = await post(`/v1/guests/${guest.vmid}/unhide`, request);
     const details = [...warningNotes(answer.edit?.warnings ?? []), ...nameLines(answer.names)];
     report(`${guestName(guest)} is published again.`, details, undoOf(answer));
   };

@@ -23,7 +23,8 @@ import {
 } from '../forms/address.js';
 import { askToRemoveKeyRecord } from '../forms/leases.js';
 import { sortKeyOf } from '../ip.js';
-import { amount, sentence, undotted } from '../words.js';
+import { guestLink } from '../place.js';
+import { amount, referenceOf, sentence, undotted } from '../words.js';
 import { openLink } from './open.js';
 
 /** @typedef {import('../types.js').AddressRow} Row */
@@ -68,6 +69,9 @@ export const isUnused = (row) => usesOf(row).every(({ kind }) => RANGES.includes
 export const dnsNameOf = (row) =>
   usesOf(row).find(({ kind, name }) => name && ['entry', 'record'].includes(kind))?.name;
 
+/** @param {Holder} use Two sites may each have a guest of its name. */
+const labelOf = (use) => (use.site ? `${use.name} (${referenceOf(use)})` : undotted(use.name));
+
 /** @param {Holder} use */
 const hintsOf = ({ vendor, reported_name: name }) => [vendor, name].filter(Boolean).join(' · ');
 
@@ -84,7 +88,8 @@ function holderLine(use, rank, address) {
   return line(
     badge(rank && use.kind === 'entry' && !name ? 'Note' : wordsOf(use)[0], use.kind),
     ' ',
-    use.vmid ? link(`#/guests/${use.vmid}`, name) : withWholeMACs(name),
+    use.vmid ? link(guestLink(use), name) : withWholeMACs(name),
+    use.site && muted(` ${referenceOf(use)}`),
     use.status && use.status !== 'running' && muted(` ${use.status}`),
     use.link && [' ', openLink([name, address], use.link, 'away')],
     details && aside(folded(details, withWholeMACs)),
@@ -225,7 +230,7 @@ export function addressGrid(rows, choose) {
       const [first] = usesOf(row);
       const kind = row.is_conflict ? 'conflict' : first && first.kind;
       const words = usesOf(row)
-        .map((use) => `${wordsOf(use)[0]} ${undotted(use.name) || use.note || ''}`.trim())
+        .map((use) => `${wordsOf(use)[0]} ${labelOf(use) || use.note || ''}`.trim())
         .join(', ');
       const holders = row.is_conflict ? `conflict of ${words}` : words;
       const label = `${address}: ${holders || UNUSED.toLowerCase()}`;

@@ -2,13 +2,14 @@
 
 import { badge, copyable, element, link, muted, state, table } from '../dom.js';
 import { bitsOf, prefixBits } from '../ip.js';
-import { linkTo } from '../place.js';
+import { guestLink, linkTo } from '../place.js';
 import { proxmoxOrigin } from '../proxmox.js';
-import { guestName, sentence, undotted } from '../words.js';
+import { guestName, referenceOf, sentence, shortName, undotted } from '../words.js';
 import { awayLink, openLink } from './open.js';
 
 /** @typedef {import('../types.js').GuestSummary} GuestSummary */
 /** @typedef {import('../place.js').Session} Session */
+/** @typedef {import('../sites.js').Sites} Sites */
 
 /**
  * Running says nothing of a guest's health, so it is not green.
@@ -41,20 +42,22 @@ export function namesOf({ name = '', names, aliases = [] }) {
 }
 
 /**
- * Links to a guest's own web server, and to its console in Proxmox.
+ * Links to a guest's own web server, and to its console in Proxmox. Only the Proxmox of the page's
+ * own site is known, where another site's VMID would open the wrong guest.
  *
- * @param {{vmid: number, type: string, node: string, name?: string, names: string[],
- *   addresses: string[], unpublished_addresses?: string[], is_gone: boolean, link?: string,
- *   ceded_name?: {name: string}}} guest
+ * @param {{vmid: number, site?: string, type: string, node: string, name?: string,
+ *   names: string[], addresses: string[], unpublished_addresses?: string[], is_gone: boolean,
+ *   link?: string, ceded_name?: {name: string}}} guest
  * @param {Session} session
+ * @param {Sites} sites
  * @param {string} style
  */
-export function guestLinks(guest, session, style) {
+export function guestLinks(guest, session, sites, style) {
   const hosts = [...namesOf(guest), ...guest.addresses, ...(guest.unpublished_addresses || [])];
   // Its former name leads to its service, unless a link names a port of the machine itself.
   if (guest.ceded_name && !guest.link) hosts.unshift(undotted(guest.ceded_name.name));
   const { proxmox_port: port, proxmox_url: url, own_host: host } = session;
-  const proxmox = guest.vmid > 0 && proxmoxOrigin(url, port, host);
+  const proxmox = guest.vmid > 0 && guest.site === sites.own && proxmoxOrigin(url, port, host);
   const query = new URLSearchParams({
     ...(guest.type === 'lxc' ? { console: 'lxc', xtermjs: '1' } : { console: 'kvm', novnc: '1' }),
     vmid: String(guest.vmid),
@@ -126,10 +129,11 @@ const further = (all, shown) =>
 /**
  * @param {GuestSummary[]} guests
  * @param {Session} session
+ * @param {Sites} sites
  * @param {(text: string) => boolean} [isSought] Names and addresses to show before others.
  * @param {boolean} [showsHost]
  */
-export function guestTable(guests, session, isSought = () => false, showsHost = true) {
+export function guestTable(guests, session, sites, isSought = () => false, showsHost = true) {
   /** @param {string[]} all */
   const soughtFirst = (all) => [...new Set([...all.filter(isSought), ...all])];
   const rows = guests.map((guest) => {
@@ -137,9 +141,10 @@ export function guestTable(guests, session, isSought = () => false, showsHost = 
     const told = sentence(guest.reason || 'none');
     const reason = guest.code === 'network_unmapped' ? 'Its network has no domain' : told;
     const { tags } = guest;
-    const view = guest.vmid ? `#/guests/${guest.vmid}` : linkTo('search', { q: addresses[0] });
+    const view = guest.vmid ? guestLink(guest) : linkTo('search', { q: addresses[0] });
     return [
-      link(view, guestName(guest), 'strong fit'),
+      link(view, shortName(guest), 'strong fit'),
+      ...(sites.areSeveral ? [guest.site] : []),
       muted(guest.vmid ? `${guest.type === 'lxc' ? 'CT' : 'VM'} ${guest.vmid}` : 'Entry'),
       names.length
         ? [copyable(names[0]), further(names, 1)]
@@ -149,20 +154,23 @@ export function guestTable(guests, session, isSought = () => false, showsHost = 
       guest.node,
       [...tags.slice(0, 2).map(tagLink), further(tags, 2)],
       guest.vmid > 0 && guestState(guest),
-      guestLinks(guest, session, 'away'),
+      guestLinks(guest, session, sites, 'away'),
     ];
   });
   const first = guests.every(({ vmid }) => vmid) ? 'Guest' : 'Name';
   /** @param {boolean} isNeeded */
   const extra = (isNeeded) => (isNeeded ? 'extra' : 'is-idle');
   const columns = [
-    ...[first, 'ID|whole minor', 'Name in DNS|minor', 'Address|address'],
+    ...(sites.areSeveral ? [first, 'Site|whole'] : [first]),
+    ...['ID|whole minor', 'Name in DNS|minor', 'Address|address'],
     `VLAN|${extra(guests.some(({ vlans }) => vlans?.length))}`,
     `Host|whole ${extra(showsHost)}`,
     `Tags|whole ${extra(guests.some(({ tags }) => tags?.length))}`,
     ...['State|signal', '|whole end'],
   ];
-  const keys = guests.map((guest) => guest.vmid || `${guest.addresses} ${guest.names}`);
+  const keys = guests.map((guest) =>
+    guest.vmid ? referenceOf(guest) : `${guest.addresses} ${guest.names}`,
+  );
   const made = table(columns, rows, keys);
   made.className = 'dense';
   return made;

@@ -2,6 +2,7 @@
 
 import { element, line, link, muted, table } from '../dom.js';
 import { undoButton } from '../forms/change.js';
+import { guestLink } from '../place.js';
 import { amount } from '../words.js';
 import { fromTo, subjectText } from './steps.js';
 import { storyOf } from './story.js';
@@ -14,10 +15,11 @@ export const authorOf = ({ user, login }) => (user ? login || user : 'pipam');
 /** @param {Item} item */
 function itemLine(item) {
   const subject = subjectText(item.subject);
+  const { guest: vmid, site } = item;
   return element(
     'div',
     { class: 'change' },
-    item.guest ? link(`#/guests/${item.guest}`, subject, '') : element('span', {}, subject),
+    vmid ? link(guestLink({ vmid, site }), subject, '') : element('span', {}, subject),
     fromTo(item),
   );
 }
@@ -38,13 +40,14 @@ function timeOf(seconds) {
 
 /**
  * @param {Item[]} items The oldest first.
+ * @param {import('../sites.js').Sites} sites What happened before they had names is home's.
  * @param {number[]} [undoable] The indexes of those that get a button.
  * @param {import('../types.js').UnlistedChanges[]} [unlisted]
  */
-export function historyTable(items, undoable = [], unlisted = []) {
+export function historyTable(items, sites, undoable = [], unlisted = []) {
   /** @type {Map<number, Item[]>} */
   const byIndex = new Map(items.map(({ index }) => [index, []]));
-  for (const item of items) (byIndex.get(item.index) || []).push(item);
+  for (const item of items) (byIndex.get(item.index) || []).push({ site: sites.home, ...item });
   const commands = [...byIndex.values()].reverse();
   const rows = commands.map((all) => {
     const [{ index, time, host, user, cause, comment }] = all;

@@ -9,14 +9,15 @@ import { askToForgetMissing, askToHide, askToRename, askToSetAddress } from '../
 import { askToNameNetwork } from '../forms/network.js';
 import { askToApprove } from '../forms/plan.js';
 import { askToConnectResolver } from '../forms/resolver.js';
-import { amount, guestName, sentence, undotted } from '../words.js';
+import { guestLink } from '../place.js';
+import { amount, guestName, referenceOf, sentence, undotted } from '../words.js';
 import { sentenceLines } from './commands.js';
 
 /** @typedef {import('../types.js').ReportedProblem} Problem */
 /** @typedef {import('../types.js').GuestSummary} GuestSummary */
 /** @typedef {import('../types.js').ProblemRemedy} Remedy */
 /** @typedef {import('../types.js').ProblemSentence} Sentence */
-/** @typedef {{vmid: number, name?: string}} Guest */
+/** @typedef {{vmid: number, site?: string, name?: string}} Guest */
 /** @typedef {import('../types.js').ProblemListAnswer['mutes']} Mutes */
 
 const LISTED_GUESTS = 100;
@@ -47,7 +48,7 @@ function askToMute(request, question, text, done) {
  * @param {Guest} [guest] The one of its list to mute it for.
  */
 function muteButton(problem, guest) {
-  const request = { code: problem.code, subjects: guest ? [`${guest.vmid}`] : problem.subjects };
+  const request = { code: problem.code, subjects: guest ? [referenceOf(guest)] : problem.subjects };
   const what = titleOf(problem) + (guest ? `: ${guestName(guest)}` : '');
   const text = 'pipam then no longer lists it under “Needs you”, and sends no mail about it.';
   const act = () => askToMute(request, `Mute "${what}"?`, text, `"${what}" is muted.`);
@@ -112,7 +113,7 @@ const mendButtons = (problem, guest) =>
   );
 
 /** @param {Problem} problem Its explanation has the guest's name, or else the VMID. */
-const nameIn = ({ explanations }) => explanations?.[0].guest?.replace(/^\d+$/, '');
+const nameIn = ({ explanations }) => explanations?.[0].guest?.replace(/^(.+:)?\d+$/, '');
 
 /**
  * @param {Problem} problem
@@ -120,14 +121,17 @@ const nameIn = ({ explanations }) => explanations?.[0].guest?.replace(/^\d+$/, '
  * @returns {Guest[]}
  */
 function guestsOf(problem, all) {
-  const vmid = problem.subject?.guest;
-  if (vmid) return [all.find((guest) => guest.vmid === vmid) || { vmid, name: nameIn(problem) }];
+  const { guest: vmid, site } = problem.subject ?? {};
+  if (vmid) {
+    const known = all.find((guest) => guest.vmid === vmid && guest.site === site);
+    return [known || { vmid, site, name: nameIn(problem) }];
+  }
   // The button of any other problem is for all of its guests at once.
   const isOfEach = listsNameless(problem) || (!problem.action && problem.explanations?.[0].guest);
   if (!isOfEach) return [];
   // Each subject begins with a VMID.
-  const listed = problem.subjects && new Set(problem.subjects.map((one) => parseInt(one, 10)));
-  return all.filter((guest) => (listed ? listed.has(guest.vmid) : guest.code === problem.code));
+  const listed = problem.subjects && new Set(problem.subjects.map((one) => one.split(',')[0]));
+  return all.filter((one) => (listed ? listed.has(referenceOf(one)) : one.code === problem.code));
 }
 
 /** @param {Problem} problem */
@@ -189,10 +193,13 @@ export function problemWithGuests(problem, all, mayChange) {
   const shown = guests.slice(0, LISTED_GUESTS);
   const mutesEach = guests.length > 1 && listsNameless(problem);
   const rows = shown.map((guest) => [
-    [link(`#/guests/${guest.vmid}`, guestName(guest)), guest.name && muted(` ${guest.vmid}`)],
+    [
+      link(guestLink(guest), guest.name || guestName(guest)),
+      guest.name && muted(` ${referenceOf(guest)}`),
+    ],
     mayChange && buttons(mendButtons(problem, guest), mutesEach && muteButton(problem, guest)),
   ]);
-  const keys = shown.map(({ vmid }) => vmid);
+  const keys = shown.map(referenceOf);
   return [
     problemNote(problem, mayChange, undefined, guests[0]),
     !guests.length &&

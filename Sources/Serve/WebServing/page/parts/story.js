@@ -1,6 +1,6 @@
 // What one command did, in a sentence made of its items' values. The items' texts are only shown.
 
-import { amount, sentence, undotted } from '../words.js';
+import { amount, atSite, sentence, undotted } from '../words.js';
 import { subjectText } from './steps.js';
 
 /** @typedef {import('../types.js').HistoryItem} Item */
@@ -48,17 +48,21 @@ function gainsAndLosses({ before = {}, after = {} }) {
   return parts.filter(Boolean).join(', and ') || 'was changed';
 }
 
+/** @param {Item} item */
+const guestOf = ({ site, guest }) => atSite(site, guest);
+
 /** @type {(item: Item, name?: string) => string} */
-const guestLabel = ({ guest, guest_name }, name = guest_name) =>
-  name ? `guest ${guest} (${name})` : `guest ${guest}`;
+const guestLabel = (item, name = item.guest_name) =>
+  name ? `guest ${guestOf(item)} (${name})` : `guest ${guestOf(item)}`;
 
 /** @param {ValuedItem} item */
 function guestClause(item) {
   const { before, after } = item.values;
   const guest = guestLabel(item, (after ?? before)?.name);
   if (!after) return `${guest} was ${item.user ? 'forgotten' : 'destroyed'}`;
-  if (!before) return `${guest} appeared on ${after.host}`;
-  if (before.name === after.name) return `${guest} moved from ${before.host} to ${after.host}`;
+  const [source, target] = [before, after].map((state) => atSite(item.site, state?.host));
+  if (!before) return `${guest} appeared on ${target}`;
+  if (before.name === after.name) return `${guest} moved from ${source} to ${target}`;
   const [from, to] = [before, after].map(({ name }) => name ?? 'no name');
   return `${guestLabel(item)} was renamed from ${from} to ${to}`;
 }
@@ -127,7 +131,7 @@ const CLAUSES = {
   publishing_resumed: ({ subject }) => `${subject} was resumed`,
   unsigned_zone_allowed: ({ subject }) => `${subjectText(subject)} may be unsigned`,
   founding: () => 'the cluster was founded',
-  site: ({ subject }) => `the ${subject} was added`,
+  site: ({ subject, to }) => `the ${subject} was ${to}`,
   level: ({ values }) => `the cluster reached level ${values.key}`,
   restore: () => 'a backup was restored',
   clock: () => 'the time was set back',
@@ -182,8 +186,8 @@ function leading(items) {
   const networks = items.filter(({ user, values }) => user && values.topic === 'network_setting');
   const cluster = items.filter(({ kind }) => kind === 'cluster');
   const isAddress = (/** @type {ValuedItem} */ { values }) => values.topic === 'guest_address';
-  const guests = new Set(items.filter((item) => !isAddress(item)).map(({ guest }) => guest));
-  const rest = items.filter((item) => !isAddress(item) || !guests.has(item.guest));
+  const guests = new Set(items.filter((item) => !isAddress(item)).map(guestOf));
+  const rest = items.filter((item) => !isAddress(item) || !guests.has(guestOf(item)));
   const besidesSOA = rest.filter(({ values }) => values.topic !== 'soa');
   return [cluster, networks, besidesSOA].find((some) => some.length) || rest;
 }

@@ -4,6 +4,7 @@ import { get } from '../api.js';
 import { element, filter, link, moreLink, note, nothing, title } from '../dom.js';
 import { authorOf, historyTable } from '../parts/history.js';
 import { limitOf, linkHere } from '../place.js';
+import { getSites } from '../sites.js';
 
 const ITEMS = 500;
 const PERIODS = [
@@ -20,8 +21,11 @@ export async function activityView(place) {
   const hours = Number(query.get('hours'));
   const since = hours > 0 ? Math.max(0, Math.floor(Date.now() / 1000 - hours * 3600)) : null;
   const limit = limitOf(place, ITEMS);
-  /** @type {import('../types.js').HistoryAnswer} */
-  const history = await get('/v1/history', { about, since, limit, brief: 'true' });
+  /** @type {[import('../types.js').HistoryAnswer, import('../sites.js').Sites]} */
+  const [history, sites] = await Promise.all([
+    get('/v1/history', { about, since, limit, brief: 'true' }),
+    getSites(),
+  ]);
   const { items, gaps, unlisted, is_cut: isCut } = history;
   const undoable = place.session.may_change ? history.undoable : [];
   const authors = [...new Set(items.map(authorOf))].sort().map((name) => [name]);
@@ -40,7 +44,9 @@ export async function activityView(place) {
       'section',
       { class: 'close' },
       tools,
-      chosen.length ? historyTable(chosen, undoable, unlisted) : nothing('No changes are known.'),
+      chosen.length
+        ? historyTable(chosen, sites, undoable, unlisted)
+        : nothing('No changes are known.'),
       (isCut || unlisted) && moreLink(limit),
     ),
   ];

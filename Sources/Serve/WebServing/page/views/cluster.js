@@ -26,7 +26,8 @@ import {
 import { resolverSection } from '../parts/resolvers.js';
 import { fitTabs } from '../parts/tabs.js';
 import { linkTo } from '../place.js';
-import { amount, sentence, undotted } from '../words.js';
+import { getSites } from '../sites.js';
+import { amount, atSite, sentence, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').ReportedProblem} Problem */
 
@@ -75,13 +76,15 @@ function backupSection({ newest_at: newest, is_daily: isDaily }, host) {
 export async function clusterView({ session }) {
   /**
    * @type {[import('../types.js').StatusAnswer, import('../types.js').HostListAnswer,
-   *   import('../types.js').ZoneListAnswer]}
+   *   import('../types.js').ZoneListAnswer, import('../sites.js').Sites]}
    */
-  const [status, { hosts }, { zones }] = await Promise.all([
+  const [status, { hosts }, { zones }, sites] = await Promise.all([
     get('/v1/status'),
     get('/v1/hosts'),
     get('/v1/zones'),
+    getSites(),
   ]);
+  const own = atSite(sites.own, status.host);
   const [problems, mutes] = [openProblems(status), await mutesOf(status)];
   fitTabs(status, hosts);
   const hostRows = hosts.map((host) => [
@@ -90,7 +93,7 @@ export async function clusterView({ session }) {
       aside(host.addresses.slice(0, 1).map(copyable)),
     ],
     amount(host.guests),
-    hostState(host, status),
+    hostState(host, status, sites),
     session.may_change && hosts.length > 1 && absenceButton(host.name, mutes),
   ]);
   const providerRows = status.providers.map((provider) => [
@@ -103,10 +106,7 @@ export async function clusterView({ session }) {
   const isFailing = watched.some((zone) => zone.state === 'failing');
   const isDone = !problems.length && !status.needs_resolver && !isFailing;
   return [
-    title(
-      'Status',
-      `pipam ${status.version} on ${status.host}.${isDone ? ' Nothing needs you.' : ''}`,
-    ),
+    title('Status', `pipam ${status.version} on ${own}.${isDone ? ' Nothing needs you.' : ''}`),
     problems.length > 0 && section('Needs you', notes),
     element(
       'div',
@@ -122,7 +122,7 @@ export async function clusterView({ session }) {
     providerRows.length > 0 &&
       section('Providers', table(['Provider', 'Server|minor', 'State'], providerRows)),
     resolverSection(status, session.may_change),
-    status.backup && backupSection(status.backup, status.host),
+    status.backup && backupSection(status.backup, own),
     mutedSection(status, mutes, session.may_change),
   ];
 }

@@ -34,21 +34,25 @@ import { guestLinks, guestState, tagLink } from '../parts/guests.js';
 import { historyTable } from '../parts/history.js';
 import { problemNote } from '../parts/problems.js';
 import { conflictNote, conflictsOf, providerLines } from '../parts/providers.js';
-import { linkTo } from '../place.js';
-import { amount, guestName, sentence, undotted } from '../words.js';
+import { guestLink, linkTo } from '../place.js';
+import { getSites } from '../sites.js';
+import { amount, guestName, hostOf, referenceOf, sentence, shortName, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').GuestAnswer} Guest */
 /** @typedef {import('../types.js').GuestItem} Item */
 /** @typedef {import('../place.js').Session} Session */
+/** @typedef {import('../sites.js').Sites} Sites */
 
 const ROWS = 100;
 
 /** @param {import('../place.js').Place} place */
 export async function guestView({ name, session }) {
-  /** @type {[Guest, import('../types.js').HistoryAnswer]} */
-  const [guest, history] = await Promise.all([
-    get(`/v1/guests/${encodeURIComponent(name)}`),
+  const [, site, vmid] = /^(?:(.*):)?(.+)$/.exec(name) ?? [];
+  /** @type {[Guest, import('../types.js').HistoryAnswer, Sites]} */
+  const [guest, history, sites] = await Promise.all([
+    get(`/v1/guests/${encodeURIComponent(vmid)}`, { site }),
     get('/v1/history', { about: name, limit: 20 }),
+    getSites(),
   ]);
   // A finding about the guest as a whole is no name.
   const names = guest.names.filter((item) => !['guest', 'notes'].includes(item.value));
@@ -67,16 +71,16 @@ export async function guestView({ name, session }) {
   ];
   const undoable = session.may_change ? history.undoable : [];
   const template = guest.is_template ? ', a template' : '';
-  const older = link(linkTo('activity', { about: name }), 'Earlier changes', '');
+  const older = link(linkTo('activity', { about: referenceOf(guest) }), 'Earlier changes', '');
   return [
     title(
-      guestName(guest),
-      `${guest.type === 'lxc' ? 'Container' : 'Virtual machine'} ${guest.vmid}${template}`,
-      guestButtons(guest, session),
+      shortName(guest),
+      `${guest.type === 'lxc' ? 'Container' : 'Virtual machine'} ${referenceOf(guest)}${template}`,
+      guestButtons(guest, session, sites),
     ),
     facts([
       ['State', guestState({ ...guest, code: guest.problem?.code })],
-      ['Host', link(linkTo('guests', { host: guest.node }), guest.node, '')],
+      ['Host', link(linkTo('guests', { host: hostOf(guest) }), hostOf(guest), '')],
       ['Note', guest.note],
       ['Pool', guest.pool],
       ['Size', sizeText(guest)],
@@ -100,7 +104,9 @@ export async function guestView({ name, session }) {
       ),
     section(
       'History',
-      history.items.length ? historyTable(history.items, undoable) : nothing('None is known.'),
+      history.items.length
+        ? historyTable(history.items, sites, undoable)
+        : nothing('None is known.'),
       history.is_cut && element('p', { class: 'more' }, older),
     ),
   ];
@@ -109,8 +115,9 @@ export async function guestView({ name, session }) {
 /**
  * @param {Guest} guest
  * @param {Session} session
+ * @param {Sites} sites
  */
-function guestButtons(guest, session) {
+function guestButtons(guest, session, sites) {
   /** @param {Item[]} items */
   const published = (items) => items.filter((item) => item.is_published).map((item) => item.value);
   const reached = {
@@ -119,7 +126,7 @@ function guestButtons(guest, session) {
   };
   const mayChange = session.may_change && !guest.is_gone;
   return buttons(
-    guestLinks({ ...guest, ...reached }, session, 'button'),
+    guestLinks({ ...guest, ...reached }, session, sites, 'button'),
     mayChange && [
       button('Rename', () => askToRename(guest)),
       button('Add an alias', () => askToAddAlias(guest)),
@@ -161,8 +168,8 @@ function overrideSection(guest, mayChange) {
  */
 function duplicateNote({ address, holders, is_in_use_twice: isInUse }, guest) {
   const others = holders
-    .filter(({ vmid }) => vmid !== guest.vmid)
-    .map((one) => [' ', link(`#/guests/${one.vmid}`, guestName(one))]);
+    .filter((one) => referenceOf(one) !== referenceOf(guest))
+    .map((one) => [' ', link(guestLink(one), guestName(one))]);
   return note([[`${address} is also the address of`], ...others], '', isInUse);
 }
 

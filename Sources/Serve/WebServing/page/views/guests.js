@@ -11,11 +11,13 @@ import { openProblems, problemStrip } from '../parts/problems.js';
 import { resolverStep } from '../parts/resolvers.js';
 import { fitTabs } from '../parts/tabs.js';
 import { limitOf, linkTo } from '../place.js';
-import { amount, guestName, sentence } from '../words.js';
+import { getSites } from '../sites.js';
+import { amount, hostOf, sentence, shortName } from '../words.js';
 
 /** @typedef {import('../types.js').GuestSummary} Guest */
 /** @typedef {import('../types.js').NetworkSummary} Network */
 /** @typedef {import('../types.js').StatusAnswer} Status */
+/** @typedef {import('../sites.js').Sites} Sites */
 
 const ROWS = 200;
 const KINDS = [
@@ -37,29 +39,35 @@ const vlansOf = (guest) => guest.vlans.map(String);
 /** @param {Guest} guest */
 const tagsOf = (guest) => guest.tags;
 
+/** @param {Guest} guest */
+const siteOf = (guest) => guest.site || '';
+
 /**
  * What each column is sorted by, in the order of the table.
  *
- * @type {Record<string, (guest: Guest) => string>}
+ * @param {Sites} sites
+ * @returns {Record<string, (guest: Guest) => string>}
  */
-const ORDERS = {
-  name: guestName,
+const ordersOf = (sites) => ({
+  name: shortName,
+  ...(sites.areSeveral && { site: siteOf }),
   vmid: (guest) => String(guest.vmid || ''),
   dns: (guest) => namesOf(guest)[0] || '',
   address: (guest) => sortKeyOf(addressesOf(guest)[0] || ''),
   vlan: (guest) => vlansOf(guest).join(' '),
-  host: (guest) => guest.node,
+  host: hostOf,
   tag: (guest) => tagsOf(guest).join(' '),
   state: (guest) => statesOf(guest).join(' '),
-};
+});
 
 /**
+ * @param {Sites} sites
  * @param {import('../types.js').HostSummary[]} hosts
  * @param {Network[]} networks
  * @param {string} network The name or prefix that is asked for.
  * @returns {Record<string, import('../parts/listing.js').Filter<Guest>>}
  */
-function filtersOf(hosts, networks, network) {
+function filtersOf(sites, hosts, networks, network) {
   const bits = prefixBits(networks.find(({ name }) => name === network)?.prefix ?? network);
   /** @param {Guest} guest */
   const ifInside = (guest) =>
@@ -67,8 +75,12 @@ function filtersOf(hosts, networks, network) {
   const prefixes = new Map(networks.map(({ name, prefix }) => [prefix, name]));
   const named = [...prefixes].map(([prefix, name]) => [prefix, `${name || ''} ${prefix}`.trim()]);
   const nodes = hosts.map(({ name }) => [name]);
+  const places = sites.names.map((name) => [name]);
+  /** @param {Guest} guest As in the API, a host without a site means that name at all sites. */
+  const hostsOf = (guest) => [hostOf(guest), guest.node];
   return {
-    host: { label: 'Host', all: 'All hosts', of: (guest) => [guest.node], options: nodes },
+    site: { label: 'Site', all: 'All sites', of: (guest) => [siteOf(guest)], options: places },
+    host: { label: 'Host', all: 'All hosts', of: hostsOf, options: nodes },
     network: { label: 'Network', all: 'All networks', of: ifInside, options: named },
     vlan: { label: 'VLAN', all: 'All VLANs', of: vlansOf, text: (tag) => `VLAN ${tag}` },
     tag: { label: 'Tag', all: 'All tags', of: tagsOf },
@@ -76,15 +88,21 @@ function filtersOf(hosts, networks, network) {
   };
 }
 
-/** @param {Guest[]} guests */
-function exportGuests(guests) {
+/**
+ * @param {Guest[]} guests
+ * @param {Sites} sites
+ */
+function exportGuests(guests, sites) {
+  /** @param {string} cell */
+  const site = (cell) => (sites.areSeveral ? [cell] : []);
   const head = ['vmid', 'name', 'type', 'host', 'state', 'dns_names', 'addresses', 'macs'];
   const rows = guests.map((guest) => [
+    ...site(siteOf(guest)),
     ...[guest.vmid || '', guest.name || '', guest.type, guest.node, statesOf(guest)[0] || ''],
     ...[namesOf(guest), addressesOf(guest), guest.macs].map((all) => all.join(' ')),
     ...[vlansOf(guest).join(' '), tagsOf(guest).join(' '), guest.pool || ''],
   ]);
-  saveFile('guests.csv', csvText([[...head, 'vlans', 'tags', 'pool'], ...rows]));
+  saveFile('guests.csv', csvText([[...site('site'), ...head, 'vlans', 'tags', 'pool'], ...rows]));
 }
 
 /** @param {Status} status */
@@ -97,14 +115,15 @@ function headline({ guests }) {
 /**
  * @param {import('../types.js').HostSummary[]} hosts
  * @param {Status} status
+ * @param {Sites} sites
  */
-function hostList(hosts, status) {
+function hostList(hosts, status, sites) {
   const items = hosts.map((host) =>
     element(
       'li',
       { 'data-key': host.name },
       link(linkTo('guests', { host: host.name }), host.name),
-      hostState(host, status),
+      hostState(host, status, sites),
     ),
   );
   return element('ul', { class: 'hosts', 'aria-label': 'Agents' }, items);
@@ -135,35 +154,37 @@ export async function guestListView(place) {
   const { query, session } = place;
   const [kind, heading] = KINDS.find(([value]) => value === query.get('kind')) || KINDS[0];
   const [limit, hasGuests] = [limitOf(place, ROWS), kind !== 'devices'];
-  const [{ guests, count }, devices, status, { hosts }, { networks }] = await Promise.all([
+  const [{ guests, count }, devices, status, { hosts }, { networks }, sites] = await Promise.all([
     guestsAndCount(limit, hasGuests && needsAll(query)),
     kind ? allDevices() : [],
     /** @type {Promise<Status>} */ (get('/v1/status')),
     /** @type {Promise<import('../types.js').HostListAnswer>} */ (get('/v1/hosts')),
     /** @type {Promise<import('../types.js').NetworkListAnswer>} */ (get('/v1/networks')),
+    getSites(),
   ]);
   fitTabs(status, hosts);
   const isPart = guests.length < count;
   const isCut = isPart && hasGuests;
   const problems = openProblems(status);
+  /** @param {Guest[]} rows */
+  const save = async (rows) => exportGuests(isCut ? await allGuests() : rows, sites);
   /** @type {import('../parts/listing.js').Listing<Guest>} */
   const list = {
     items: [...(hasGuests ? guests : []), ...joinedByName(devices.map(deviceAsGuest(networks)))],
     ...{ isPart: isCut, count: isCut ? count : undefined, limit },
     noun: hasGuests && !kind ? 'guest' : 'row',
     empty: hasGuests ? 'No guest is known yet.' : 'No entry has a name. Add one under Networks.',
-    ...{ orders: ORDERS, order: isCut ? 'vmid' : 'name' },
+    ...{ orders: ordersOf(sites), order: isCut ? 'vmid' : 'name' },
     lead: filter('Kind', 'kind', KINDS, query),
-    filters: filtersOf(hosts, networks, query.get('network') || ''),
-    table: (rows) => guestTable(rows, session, undefined, hosts.length > 1),
-    actions: (rows) =>
-      button('Export CSV', async () => exportGuests(isCut ? await allGuests() : rows), 'small'),
+    filters: filtersOf(sites, hosts, networks, query.get('network') || ''),
+    table: (rows) => guestTable(rows, session, sites, undefined, hosts.length > 1),
+    actions: (rows) => button('Export CSV', () => save(rows), 'small'),
   };
   return [
     title(heading, headline(status)),
     problems.length > 0 && problemStrip(problems, isPart ? [] : guests, session.may_change),
     status.needs_resolver && resolverStep(session.may_change),
     element('section', { class: 'close', 'data-key': 'guests' }, listing(list, query)),
-    hosts.length > 1 && hostList(hosts, status),
+    hosts.length > 1 && hostList(hosts, status, sites),
   ];
 }

@@ -15,7 +15,7 @@ import { askToScan, isScannable } from '../forms/scan.js';
 import { actionsOf, ADDRESS_LIST, addressGrid, addressTable } from '../parts/addresses.js';
 import { listing, needsAll } from '../parts/listing.js';
 import { nested, networkTable, portsOf } from '../parts/networks.js';
-import { limitOf, linkTo, networkLink } from '../place.js';
+import { guestLink, limitOf, linkTo, networkLink } from '../place.js';
 import { amount } from '../words.js';
 
 /** @typedef {import('../types.js').NetworkSummary} Network */
@@ -108,10 +108,10 @@ export async function networkView(place) {
     const isPlain = mayChange && !row.is_conflict && row.holder?.kind !== 'ipam';
     if (isPlain && row.last && row.holder?.kind !== 'reserved') return use(address);
     if (isPlain && row.last && network.reserved) return askToEditNetwork(network);
-    const vmid = !row.is_conflict && row.holder?.vmid;
-    const [action] = isPlain && !vmid ? actionsOf(row) : [];
+    const guest = !row.is_conflict && row.holder?.vmid && row.holder;
+    const [action] = isPlain && !guest ? actionsOf(row) : [];
     if (action) return action.act();
-    return location.assign(vmid ? `#/guests/${vmid}` : linkTo('search', { q: address }));
+    return location.assign(guest ? guestLink(guest) : linkTo('search', { q: address }));
   };
   /** @type {import('../parts/listing.js').Listing<Row>} */
   const list = {

@@ -19,6 +19,7 @@ import { guestTable } from '../parts/guests.js';
 import { networkTable } from '../parts/networks.js';
 import { recordsOf, recordTable } from '../parts/records.js';
 import { limitOf, linkTo } from '../place.js';
+import { getSites } from '../sites.js';
 import { amount, sentence, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').NetworkSummary} Network */
@@ -64,8 +65,8 @@ export async function searchView(place) {
   const { query, session } = place;
   const text = query.get('q') || '';
   const limit = limitOf(place, ROWS);
-  /** @type {import('../types.js').SearchAnswer} */
-  const found = await get('/v1/search', { text, limit });
+  /** @type {[import('../types.js').SearchAnswer, import('../sites.js').Sites]} */
+  const [found, sites] = await Promise.all([get('/v1/search', { text, limit }), getSites()]);
   const { guests, addresses, networks, records, hosts = [] } = found;
   const sought = undotted(text.trim().toLowerCase());
   const hostRows = hosts.map(({ name, addresses: all, guests: count }) => [
@@ -75,7 +76,7 @@ export async function searchView(place) {
   ]);
   /** @type {Record<string, Node | false>} */
   const tables = {
-    guests: guests.length > 0 && guestTable(guests, session, (one) => one.includes(sought)),
+    guests: guests.length > 0 && guestTable(guests, session, sites, (one) => one.includes(sought)),
     addresses: addresses.length > 0 && addressTable(addresses, session.may_change),
     hosts: hosts.length > 0 && table(['Host', 'Addresses', 'Guests|end'], hostRows),
     records: records.length > 0 && recordTable(recordsOf(records), session.may_change),
@@ -84,7 +85,8 @@ export async function searchView(place) {
   const kinds = (found.order || Object.keys(tables)).filter((kind) => tables[kind]);
   const matches = amount(found.guest_count, 'guest matches', 'guests match');
   const summary = kinds.length ? found.guest_count > 0 && `${matches}.` : 'Nothing matches.';
-  const scannable = session.may_change ? await networksToScan(sought, found) : [];
+  const namesSite = sites.names.some((site) => sought.startsWith(`${site}:`));
+  const scannable = session.may_change && !namesSite ? await networksToScan(sought, found) : [];
   return [
     title(`Results for “${text}”`, element('span', { role: 'status' }, summary)),
     scannable.length > 0 && scanOffer(scannable),

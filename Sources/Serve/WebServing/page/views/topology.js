@@ -2,6 +2,7 @@
 
 import { get } from '../api.js';
 import { aside, badge, element, line, note, nothing, section, title } from '../dom.js';
+import { guestLink } from '../place.js';
 import { amount } from '../words.js';
 
 /** @typedef {import('../types.js').TopologyHost} HostLinks */
@@ -28,7 +29,7 @@ function hostSection(host) {
     .map((card) =>
       note(
         [
-          element('a', { class: 'strong', href: `#/guests/${card.vmid}` }, card.name || card.vmid),
+          element('a', { class: 'strong', href: guestLink(card) }, card.name || card.vmid),
           ` ${card.key}: ${card.drift}`,
         ],
         '',
@@ -63,7 +64,7 @@ function bridgePicture(host, bridge) {
       const guests = shown.map((card) =>
         element(
           'a',
-          { href: `#/guests/${card.vmid}` },
+          { href: guestLink(card) },
           badge(
             `${card.drift ? '! ' : ''}${card.name || card.vmid}`,
             card.drift ? 'conflict' : 'guest',
