@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Shows the main job: a Proxmox cluster of three nodes with an agent on each, a PowerDNS server
-and dig; then the leader's agent is killed.
+and dig; then the leader's agent is killed, and a second Proxmox installation joins.
 
 The story goes to standard output; what is checked beside it, and all logs, go to the file LOG.
 
@@ -33,6 +33,7 @@ from rig.barrier import settled  # noqa: E402
 from rig.commands import run_command  # noqa: E402
 from rig.control import Control  # noqa: E402
 from rig.waiting import wait  # noqa: E402
+from second_site import Attic  # noqa: E402
 
 HERE = pathlib.Path(__file__).resolve().parent
 PIPAM = pathlib.Path(os.environ.get('PIPAM', ROOT / '.build/debug/pipam'))
@@ -445,6 +446,15 @@ def fill_the_house(node, cluster):
     node.control('search', 'jelly')
 
 
+def join_a_site(node, directory, processes):
+    attic = Attic(directory / 'attic', PIPAM, processes)
+    attic.join(node)
+    wait('the second site', lambda: node.get('/v1/sites')['sites'][0]['hosts'])
+    node.control('site', 'list')
+    show(attic.port, 'web1.lab.example', 'A')
+    show(node.port, 'web1-attic.lab.example', 'A')
+
+
 def run(directory, processes):
     cluster = processes.start_server('the simulated Proxmox', 'fakepve_cluster.py',
                                      HERE / 'guests.json', '--nodes', len(NODES))
@@ -480,6 +490,8 @@ def run(directory, processes):
 
     if os.environ.get('DEMO') == 'pictures':
         household.save_pictures(nodes[0].serve_page(), ROOT / '.build/pictures')
+    chapter('A host that is in no cluster joins as a second site')
+    join_a_site(nodes[0], directory, processes)
     if os.environ.get('DEMO') == 'keep':
         for node in nodes:
             print('{0}: dig @127.0.0.1 -p {1}; pipamctl --socket {2}/{0}.sock'.format(
