@@ -81,6 +81,8 @@ SCENARIOS = [
     script("cluster_owner", "--hosts 3 roll_back renumber_all split_off recover", seconds=150),
     script("cluster_owner-moved", "--hosts 2 --seeds 1-4 recover remove_after_move", tiers=LONG),
     script("cluster_owner-seeds", "--seeds 1-40", tiers=LONG, seconds=1800),
+    script("cluster_owner-sites", "--hosts 1 --sites 1 join claims_at_once leave", seconds=60),
+    script("cluster_owner-estates", "--sites 2 --seeds 1-12 --steps 8", tiers=LONG, seconds=1500),
     script("cluster_owner-copies", "--hosts 1 clone roll_back_to_the_night", seconds=60),
     *(
         script(f"cluster_owner-{name}{suffix}", f"--hosts {hosts} interrupt_{name} {more}", **how)
@@ -186,6 +188,7 @@ SCENARIOS = [
     script("page_problems"),
     script("page_proxy"),
     script("page_scan"),
+    script("page_sites", seconds=30),
     # problems
     script("problems", seconds=400, computes=True),
     script("problems-slow", "--slow", tiers=LONG, seconds=2_400),

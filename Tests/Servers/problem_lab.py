@@ -182,6 +182,7 @@ class Lab:
         name = name or f'pve{node}'
         if node not in NODES:
             self.network.join(node)
+            self.network.nodes = [*self.network.nodes, node]
         self.machines.append(Host(node, name, proxmox.directory / name, self.programs,
                                   {'PVEUM_STATE': str(proxmox.accounts)}))
         return self.machines[-1]

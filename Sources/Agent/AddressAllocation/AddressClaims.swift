@@ -31,11 +31,24 @@ package struct AddressClaims: Sendable {
     /// How many interrupted allocations of one key are looked up at a server before a new one.
     private static let maximumOpenLookups = 4
 
+    /// False at another site than home while there are IPAM servers, whose secrets only home has.
+    package var canAskServers: Bool {
+        get async {
+            let site = stateStore.site
+            guard site != .lone else { return true }
+            return await stateStore.read {
+                $0.sites.home == site || $0.settings.ipamServers.isEmpty
+            }
+        }
+    }
+
     /// Claims an address. The first outcome of the receipt is the claim, or the reason why it was
     /// refused.
     package func claim(_ request: ClaimRequest) async throws(ClaimFailure) -> Receipt {
         let entries = try entries()
-        guard !entries.isEmpty, request.strategy != .onlyHeld else {
+        guard !entries.isEmpty, request.strategy != .onlyHeld,
+            await !stateStore.read({ $0.lacksRange(for: request) })
+        else {
             return try await propose(request)
         }
         guard let giver = giver(in: request.pool, entries) else {

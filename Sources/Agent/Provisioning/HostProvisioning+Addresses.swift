@@ -124,6 +124,10 @@ extension HostProvisioning {
     func withClaims<Value>(_ ask: () async throws(ClaimFailure) -> Value)
         async throws(ProvisioningError) -> Value
     {
+        guard await claims.canAskServers else {
+            throw .unavailable(
+                "only the hosts of home can ask the IPAM servers; use a smart proxy there")
+        }
         do throws(ClaimFailure) {
             return try await ask()
         } catch {

@@ -35,7 +35,10 @@ package actor StateStore {
     /// What this node's loops keep failing at. It is here since every loop has the store.
     package nonisolated let failures = OngoingFailures()
     /// The storage of `site`.
-    let ownSite = Mutex(SiteID.lone)
+    let ownSite: Mutex<SiteID>
+    /// Its site as last known, if that is not home. The state does not say so of a node that is no
+    /// member yet, or any more.
+    private var siteBesideHome: SiteID?
 
     var submissions: Submissions
     var log: (any CommandLog)?
@@ -96,12 +99,16 @@ package actor StateStore {
     /// Creates a store, whose state is empty until a log is attached.
     ///
     /// - Parameter incarnation: higher than at any earlier start of the node.
+    /// - Parameter siteBesideHome: its site, if it is known to be at another one than home.
     /// - Parameter elapsed: a clock that never goes back; `nil` for the system's.
     package init(
-        node: NodeID, incarnation: UInt64, elapsed: (@Sendable () -> Duration)? = nil,
+        node: NodeID, incarnation: UInt64, siteBesideHome: SiteID? = nil,
+        elapsed: (@Sendable () -> Duration)? = nil,
         keepJournals: @escaping JournalReader = { _ in },
         publish: @escaping Publisher
     ) {
+        self.siteBesideHome = siteBesideHome
+        ownSite = Mutex(siteBesideHome ?? .lone)
         var settings = Submissions.Settings()
         settings.retryTicks = Self.retry
         settings.deadlineTicks = Self.deadline
@@ -127,11 +134,15 @@ package actor StateStore {
 
     /// Follows the state after this node has joined, or its site has got a name.
     func updateSite() {
-        let site = state.site(of: submissions.node)
+        if let own = state.members[submissions.node]?.host.site {
+            siteBesideHome = own == state.sites.home ? nil : own
+        }
+        let site = siteBesideHome ?? state.sites.home
         ownSite.withLock { $0 = site }
     }
 
-    /// Whether this node reports what concerns its whole site: it leads, or is that site's reporter.
+    /// Whether this node reports what concerns its whole site: it leads, or is that site's
+    /// reporter.
     package var reportsForSite: Bool {
         lead.isOurs || state.sites[site].attendance.reporter == submissions.node
     }

@@ -74,8 +74,8 @@ final class PeerHub {
     /// The member whose certificate has this name; `nil` if it is none.
     func member(_ identity: String) -> ReplicaID? { identities[identity] }
 
-    /// Whether a certificate may stand for a name: a peer's only if it is from that peer's own site,
-    /// and none if its site was removed.
+    /// Whether a certificate may stand for a name: a peer's only if it is from that peer's own
+    /// site, and none if its site was removed.
     func accepts(_ certificate: Certificate, as identity: String) -> Bool {
         guard let peer = identities[identity].flatMap({ peers[$0] }) else {
             return tls.issuer(of: certificate) != .removedSite

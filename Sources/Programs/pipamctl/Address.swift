@@ -111,6 +111,9 @@ struct Address: AsyncParsableCommand {
                 """)
         var vmid: VMID?
 
+        @Option(help: "The site of the guest that the address is for (default: this host's).")
+        var site: String?
+
         @Flag(
             help: """
                 Take the address although a device uses it: that of --address, the key's former \
@@ -135,6 +138,9 @@ struct Address: AsyncParsableCommand {
             guard part == nil || !common.json else {
                 throw ValidationError("--print and --json exclude each other.")
             }
+            if let site, let named = vmid?.site.key, named != site.lowercased() {
+                throw ValidationError("--vmid and --site name different sites.")
+            }
         }
 
         func run() async throws {
@@ -146,7 +152,7 @@ struct Address: AsyncParsableCommand {
             request.id = holder.id
             request.name = name
             request.vmid = vmid?.number
-            request.site = vmid?.site.key
+            request.site = vmid?.site.key ?? site
             request.allowDevice = allowDevice ? true : nil
             let answer = try await common.withClient { client in
                 let text = part?.line ?? \.text

@@ -11,8 +11,9 @@ struct Sites: AsyncParsableCommand {
         commandName: "site",
         abstract: "Make several Proxmox installations one pipam.",
         discussion: """
-            A site is a Proxmox cluster or a lone host. All sites share their domains and addresses. \
-            The one that invites is home: only its hosts vote, so choose the one that is always on.
+            A site is a Proxmox cluster or a lone host. All sites share their domains and \
+            addresses. The one that invites is home: only its hosts vote, so choose the one that \
+            is always on.
 
               office# pipamctl site invite lab
               lab#    pipamctl site join -
@@ -60,8 +61,9 @@ struct Sites: AsyncParsableCommand {
             commandName: "invite",
             abstract: "Make a token that lets another Proxmox installation join this one.",
             discussion: """
-                Run it as root at home. The token is on the first line of the output. It is a secret, \
-                and becomes invalid when this agent restarts. Nothing changes before site join.
+                Run it as root at home. The token is on the first line of the output. It is a \
+                secret, and becomes invalid when this agent restarts. Nothing changes before site \
+                join.
                 """)
 
         @OptionGroup var common: CommonOptions
@@ -72,7 +74,10 @@ struct Sites: AsyncParsableCommand {
 
         @Option(
             help: ArgumentHelp(
-                "The name that this installation gets with its first site (default: ask, or take that of the Proxmox cluster or host).",
+                """
+                The name that this installation gets with its first site (default: ask, or take \
+                that of the Proxmox cluster or host).
+                """,
                 valueName: "name"))
         var home: String?
 
@@ -164,9 +169,9 @@ struct Sites: AsyncParsableCommand {
             commandName: "set",
             abstract: "Let the users of a site's Proxmox log in to pipam.",
             discussion: """
-                A login sees all sites. So at first only root@pam of another site than home may use the \
-                page, and its API tokens may only claim addresses. With look or change, its users have \
-                the rights of their roles in Proxmox, up to that limit.
+                A login sees all sites. So at first only root@pam of another site than home may \
+                use the page, and its API tokens may only claim addresses. With look or change, \
+                its users have the rights of their roles in Proxmox, up to that limit.
                 """)
 
         @OptionGroup var common: CommonOptions
@@ -188,9 +193,9 @@ struct Sites: AsyncParsableCommand {
             commandName: "leave",
             abstract: "Make this site a pipam of its own again.",
             discussion: """
-                Run it as root on one host of the site, also after home has removed it. The site keeps \
-                its guests' edits and its claims, and a copy of its networks with their entries. Its \
-                own settings count again. It shows what changes, and asks.
+                Run it as root on one host of the site, also after home has removed it. The site \
+                keeps its guests' edits and its claims, and a copy of its networks with their \
+                entries. Its own settings count again. It shows what changes, and asks.
                 """)
 
         @OptionGroup var asking: Asking

@@ -8,7 +8,8 @@ package struct GuestMark: Hashable, Sendable {
     /// `lab:100` for a guest of another site than the first.
     package let text: String
 
-    /// The mark of a guest's objects. That of the first site names no site, as before there were any.
+    /// The mark of a guest's objects. That of the first site names no site, as before there were
+    /// any.
     ///
     /// - Parameter cluster: the cluster whose marks we write; after a restore, the lost one.
     package init(_ id: GuestID, of cluster: ClusterID, firstSite: SiteID = .lone) {

@@ -33,7 +33,10 @@ package struct LoginLimit: Sendable {
         return .notPermitted(
             "the Proxmox users of the site \(site) may not \(verb) in pipam",
             remedy:
-                "to allow that for all sites, run as root: pipamctl site set \(site) --logins \(option)"
+                """
+                to allow that for all sites, run as root: pipamctl site set \(site) --logins \
+                \(option)
+                """
         )
     }
 }

@@ -7,7 +7,10 @@ extension SiteListAnswer: TabularAnswer {
     package var text: String {
         guard !sites.isEmpty else {
             return
-                "This Proxmox installation is the only one. To add another: pipamctl site invite NAME\n"
+                """
+                This Proxmox installation is the only one. To add another: pipamctl site invite \
+                NAME\n
+                """
         }
         var table = TextTable(Self.headings, minor: ["LOGINS"], whole: ["SITE"])
         for site in sites {
@@ -29,7 +32,10 @@ extension SiteInviteAnswer {
             "With this token, one Proxmox installation can join \(home) as the site \(site), until "
                 + "\(Wording.time(expiresAt)).",
             "Root there can then change everything, and read all keys.",
-            "Its hosts must reach \(addresses.joined(separator: ", ")) over TCP, and be reached on that port.",
+            """
+            Its hosts must reach \(addresses.joined(separator: ", ")) over TCP, and be reached on \
+            that port.
+            """,
             "As root on one of them, run this and paste the token:", "  pipamctl site join -",
         ]
         return lines.map { $0.printable + "\n" }.joined()
@@ -58,41 +64,62 @@ extension SiteJoinAnswer {
         if !lostNames.isEmpty { lines.append("These names end: \(Wording.first(lostNames)).") }
         if !gainedNames.isEmpty {
             lines.append(
-                "Guests of \(home) in its networks get names too: \(Wording.first(gainedNames)).")
+                "Guests in networks that had no domain get names: \(Wording.first(gainedNames)).")
         }
-        return lines + networks.map(line) + warnings + [
+        let plain = networks.filter { !$0.isSeparate && $0.doubt == nil }.map(\.prefix)
+        if !plain.isEmpty { lines.append("Both sites are in \(Wording.all(plain)).") }
+        return lines + networks.compactMap(line) + warnings + [
             "Root at either site can then change everything, and read all keys.",
-            "The Proxmox users of \(home) have their rights over \(site) too. Those of \(site) have none, except root.",
-            "While \(home) cannot be reached, \(site) answers DNS, but its new guests get no names.",
+            """
+            The Proxmox users of \(home) have their rights over \(site) too. Those of \(site) have \
+            none, except root.
+            """,
+            """
+            While \(home) cannot be reached, \(site) answers DNS, but its new guests get no names.
+            """,
             "The agents of \(site) restart, which interrupts their DNS for some seconds.",
         ]
     }
 
-    private func line(_ network: CommonPrefix) -> String {
+    private func line(_ network: CommonPrefix) -> String? {
         guard !network.isSeparate else {
             return
-                "\(network.prefix) is another network at \(site), and gets the routing domain \(site)."
+                """
+                \(network.prefix) is another network at \(site), and gets the routing domain \
+                \(site).
+                """
         }
-        let doubt = network.doubt.map {
-            " But \($0): if these are two networks, add --separate \(network.prefix)"
+        return network.doubt.map {
+            """
+            Both sites are in \(network.prefix). But \($0): if these are two networks, add \
+            --separate \(network.prefix)
+            """
         }
-        return "Both sites are in \(network.prefix)." + (doubt ?? "")
     }
 }
 
 extension SiteLeaveAnswer {
     /// What the owner agrees to, a line each.
     package var previewLines: [String] {
-        [
-            "\(site) becomes a pipam of its own. Its \(Wording.count(guests, "guest")) get their "
+        let shared =
+            """
+            \(home) goes on giving out addresses of \(Wording.all(sharedNetworks)), so \(site) \
+            gives out none there until it has a range.
+            """
+        return [
+            """
+            \(site) becomes a pipam of its own, with \(Wording.count(guests, "guest")). They get \
+            their 
+            """
                 + "names in \(Wording.all(domains)), and lose those that they have now.",
-            "It keeps the edits of \(Wording.count(editedGuests, "guest")), \(Wording.count(claims, "claim")), "
+            """
+            It keeps the edits of \(Wording.count(editedGuests, "guest")), \
+            \(Wording.count(claims, "claim")), 
+            """
                 + "and a copy of its networks with \(Wording.count(entries, "entry", "entries")).",
             "All other records, zones, keys and the history stay with \(home).",
-        ]
-            + sharedNetworks.map {
-                "\(home) goes on giving out addresses of \($0), so \(site) gives out none until it has a range."
-            } + ["The agents of \(site) restart, which interrupts their DNS for some seconds."]
+        ] + (sharedNetworks.isEmpty ? [] : [shared])
+            + ["The agents of \(site) restart, which interrupts their DNS for some seconds."]
     }
 
     /// What is left to do afterwards, a line each.
@@ -131,5 +158,9 @@ extension SiteRemoveAnswer {
 }
 
 extension Wording {
-    fileprivate static func all(_ texts: [String]) -> String { texts.joined(separator: " and ") }
+    /// "a, b and c"
+    fileprivate static func all(_ texts: [String]) -> String {
+        guard let last = texts.last, texts.count > 1 else { return texts.joined() }
+        return texts.dropLast().joined(separator: ", ") + " and " + last
+    }
 }

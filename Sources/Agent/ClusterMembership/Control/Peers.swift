@@ -65,11 +65,9 @@ package struct Peers: ControlHost {
     package func loginLimit() async -> LoginLimit? {
         let sites = await store.read(\.sites)
         let site = store.site
-        // A host that is still catching up takes itself for one of home's.
-        let isUnknown = site == sites.home && cluster?.isAwayFromHome == true
-        guard site != .lone || isUnknown else { return nil }
+        guard site != .lone else { return nil }
         let right: RemoteUser.Right =
-            switch isUnknown ? .nothing : site == sites.home ? .change : sites[site].logins {
+            switch site == sites.home ? .change : sites[site].logins {
             case .nothing: .nothing
             case .look: .look
             case .change: .change

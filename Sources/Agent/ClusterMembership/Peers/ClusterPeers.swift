@@ -97,8 +97,7 @@ struct ClusterPeers: PeerHandler {
             (.membership(let peerRequest), .certified(let identity, _)):
             return await answer(peerRequest, of: identity)
         case (.membership, .removed):
-            return PeerJSON.encode(
-                MembershipReport(name: runtime.nodeName, hasRemovedReceiver: true))
+            return PeerJSON.encode(await runtime.removals.reportForRemovedSite())
         case (_, .anonymous), (_, .certified), (_, .removed), (.site, .member): return []
         }
     }

@@ -21,7 +21,7 @@ extension KnownSites {
                 members: members.filter { $0.host.site == site }.map { .init($0, named: $0.name) })
         }
         self.init(
-            cluster: cluster, isHome: own == sites.home, others: others,
+            cluster: cluster, ownBesideHome: own == sites.home ? nil : own.name, others: others,
             removedAuthorities: sites.formerAuthorities, sinceSeconds: WallClock.nowSeconds())
     }
 
@@ -33,7 +33,7 @@ extension KnownSites {
                 ?? site
         }
         return KnownSites(
-            cluster: cluster, isHome: isHome, others: others,
+            cluster: cluster, ownBesideHome: ownBesideHome, others: others,
             removedAuthorities: removedAuthorities,
             sinceSeconds: sinceSeconds)
     }

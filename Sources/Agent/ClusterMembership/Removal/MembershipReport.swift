@@ -9,6 +9,8 @@ package struct MembershipReport: Codable, Hashable, Sendable {
     var name: String
     /// The receiver is a former member in the sender's state.
     var hasRemovedReceiver = false
+    /// The receiver's whole site was removed.
+    var hasRemovedSite: Bool?
     /// The sender knows that it was removed itself.
     var isRemoved = false
     /// The sender's replica numbers before its recoveries.

@@ -36,7 +36,7 @@ extension RemovalWatch {
     func report(for node: NodeID) async -> MembershipReport {
         let (recovery, cluster) = state.withLock { ($0.recovery, $0.network?.cluster) }
         var report = MembershipReport(
-            name: stateStore.site.qualifying(configuration.cluster.node ?? LocalHost.name()),
+            name: ownName,
             isRemoved: handle.isFenced,
             formerReplicas: recovery?.formerReplicas ?? [], recoveredSeconds: recovery?.atSeconds)
         report.hasRemovedReceiver = await stateStore.read { $0.formerMembers.contains(node) }
@@ -46,6 +46,20 @@ extension RemovalWatch {
         }
         report.standing = await standing(towards: node)
         return report
+    }
+
+    /// All that a host of a removed site is told. It names this node's home, since the remover may
+    /// be a site that has made itself home during an outage.
+    func reportForRemovedSite() async -> MembershipReport {
+        var report = MembershipReport(name: ownName, hasRemovedReceiver: true, hasRemovedSite: true)
+        report.standing = MembershipReport.Standing(
+            isMember: false, site: stateStore.site.key,
+            home: await stateStore.read(\.sites.home.key))
+        return report
+    }
+
+    var ownName: String {
+        stateStore.site.qualifying(configuration.cluster.node ?? LocalHost.name())
     }
 
     private func standing(towards node: NodeID) async -> MembershipReport.Standing {

@@ -59,6 +59,28 @@ extension RemovalWatch {
         await ask(await contacts(withLost: true))
     }
 
+    /// Whether a member at another site says that this node's whole site was removed.
+    package func isSiteRemoved() async -> Bool {
+        guard let network = state.withLock({ $0.network }) else { return false }
+        let own = stateStore.site.key
+        let request = PeerRequest.membership(MembershipReport(name: ownName, isProbe: true)).octets
+        let peers = network.peers
+        return await withTaskGroup(of: Bool.self) { group in
+            for contact in await network.members() where (contact.site ?? own) != own {
+                for address in contact.addresses {
+                    group.addTask {
+                        let octets = try? await peers.request(
+                            address: address, identity: contact.identity, request,
+                            within: Self.timeout)
+                        return PeerJSON.decode(MembershipReport.self, octets ?? [])?.hasRemovedSite
+                            == true
+                    }
+                }
+            }
+            return await group.contains(true)
+        }
+    }
+
     /// Ends the membership check at startup, which lets this node propose changes.
     private func clear() {
         handle.clearance.open()

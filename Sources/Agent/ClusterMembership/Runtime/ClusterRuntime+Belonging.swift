@@ -94,6 +94,7 @@ extension ClusterRuntime {
                     [.found(view.cluster, founder: try start.member(configuration))] + departure
                         + [.configure(ClusterSettings(configuration))],
                     atSeconds: WallClock.nowSeconds())
+                guard !departure.isEmpty else { return }
                 try? DataDirectory.open(configuration.dataDirectory).remove(
                     ClusterSwitch.departureName)
                 return
@@ -108,10 +109,16 @@ extension ClusterRuntime {
     /// command that goes on from it; none if the cluster begins empty.
     private func stageDeparture(for cluster: ClusterID) async throws -> [Command.Body] {
         let data = try DataDirectory.open(configuration.dataDirectory)
-        guard let file = try data.read(ClusterSwitch.departureName, maximumOctets: 256 << 20),
-            // One from a command that did not finish is for another cluster.
-            let state = try? ReplicatedState(snapshot: file.octets), state.cluster == cluster
-        else { return [] }
+        guard let file = try data.read(ClusterSwitch.departureName, maximumOctets: 256 << 20) else {
+            return []
+        }
+        // One from a command that did not finish is for another cluster.
+        guard let state = try? ReplicatedState(snapshot: file.octets), state.cluster == cluster
+        else {
+            logger.warning(
+                "\(ClusterSwitch.departureName) is not for this cluster, and is left alone")
+            return []
+        }
         let commands = state.restoringCommands(as: .random(in: 1 ... .max))
         for part in commands.dropLast() {
             try await stateStore.propose([part], atSeconds: WallClock.nowSeconds())

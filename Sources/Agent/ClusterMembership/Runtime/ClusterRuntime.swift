@@ -125,10 +125,11 @@ package final class ClusterRuntime: Sendable {
             configuration.cluster.role == .witness
             ? nil : try SealingKey.loadOrCreate(in: DataDirectory.open(configuration.dataDirectory))
         begun = Mutex(start)
+        roster = try RosterKeeper(dataDirectory: configuration.dataDirectory)
         stateStore = StateStore(
             node: start.identity.node, incarnation: start.identity.incarnation,
+            siteBesideHome: roster.sites?.ownBesideHome.flatMap { SiteID($0) },
             keepJournals: keepJournals, publish: publish)
-        roster = try RosterKeeper(dataDirectory: configuration.dataDirectory)
         oldCopies = OldCopies(roster: roster, logger: logger)
         split = SplitWatch(
             node: start.identity.node, configuration: configuration, stateStore: stateStore,

@@ -206,10 +206,11 @@ package final class SettingsProposer: Sendable {
     /// Proposes the file's settings if that is due, and records whether they are left aside.
     private func proposeIfDue() async throws {
         var reason: String?
+        let unused = await unusedAtSite()
         defer {
             let path = loaded.sharedPath ?? path
             stateStore.failures.set(
-                reason.map { [.settingsNotInForce(path: path, reason: $0)] } ?? [],
+                reason.map { [.settingsNotInForce(path: path, reason: $0)] } ?? unused,
                 of: .proposingSettings)
         }
         try await proposeSiteRules()
@@ -227,8 +228,21 @@ package final class SettingsProposer: Sendable {
         }
     }
 
-    /// On the reporter of another site than home: proposes what the file says of that site's guests.
-    /// That happens once for each change, so that a person can withdraw it.
+    /// The problem with what only home's file can say, if this host's says it at another site.
+    private func unusedAtSite() async -> [Problem] {
+        let site = stateStore.site
+        guard site != .lone, case let home = await stateStore.read(\.sites.home), home != site
+        else { return [] }
+        let file = settings
+        let unused =
+            file.providerNames.sorted().map { "the provider \($0)" }
+            + file.networks.compactMap(\.name).map { "the network \($0)" } + file.keysOfHome
+        return unused.isEmpty
+            ? [] : [.settingsOfHome(unused, in: loaded.sharedPath ?? path, home: home.name)]
+    }
+
+    /// On the reporter of another site than home: proposes what the file says of that site's
+    /// guests. That happens once for each change, so that a person can withdraw it.
     private func proposeSiteRules() async throws {
         let site = stateStore.site
         guard site != .lone, problem == nil, await !stateStore.lead.isOurs,
@@ -343,5 +357,16 @@ extension Problem {
                 Remedy("see `pipamctl config diff`", "take that change out of \(path)"),
                 "if you want it, run `pipamctl config apply`",
             ])
+    }
+
+    /// A file at another site has what counts only in home's.
+    static func settingsOfHome(_ unused: [String], in path: String, home: String) -> Problem {
+        Problem(
+            .settingsNotInForce, .agent,
+            """
+            \(path) has what counts only in the settings of \(home): \
+            \(unused.joined(separator: ", "))
+            """,
+            remedies: ["move that to the file at \(home), or take it out"])
     }
 }

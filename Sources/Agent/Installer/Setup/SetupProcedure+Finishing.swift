@@ -35,13 +35,13 @@ extension SetupProcedure {
     /// Asks whether providers are to get the domain, and adds the answers to the plan. A run that
     /// leaves the domain as it is says nothing of them.
     func providerOffer(
-        _ approval: SettingsApproval, _ questions: SetupQuestions, domain: String,
+        _ approval: SettingsApproval?, _ questions: SetupQuestions, domain: String,
         for plan: inout SetupPlan
     ) throws -> ProviderOffer {
         let isNew = try !SetupSettings(plan.host).domains.contains(domain)
         let isMeant = isNew || options.domain != nil || !options.extendedProviders.isEmpty
         var offer = ProviderOffer(
-            domain: domain, providers: isMeant ? approval.providersWithoutDomain : [],
+            domain: domain, providers: isMeant ? approval?.providersWithoutDomain ?? [] : [],
             given: options.extendedProviders)
         try offer.ask(questions)
         plan.namePreview += offer.text

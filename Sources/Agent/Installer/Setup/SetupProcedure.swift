@@ -80,7 +80,10 @@ package struct SetupProcedure {
             host, program, questions, domain: domain, seen: seen, known: known)
         let tags = options.writesAddressTags.map { AddressTagSetup(isOn: $0, client: client) }
         plan.tagPreview = await tags?.preview() ?? ""
-        let approval = await approval(for: &plan, draft(of: plan, answers, questions), client)
+        // Away from home, no file decides the names.
+        let approval =
+            home == nil
+            ? await approval(for: &plan, draft(of: plan, answers, questions), client) : nil
         let offer = try providerOffer(approval, questions, domain: domain, for: &plan)
         guard try isWanted(plan) else { throw EarlyEnd.failed }
         if session.dryRun {
@@ -88,7 +91,7 @@ package struct SetupProcedure {
         }
         try plan.apply(with: program)
         try applySettings(plan, service)
-        if try client.isAgentRunning() {
+        if let approval, try client.isAgentRunning() {
             let counts = try await approval.run(agrees: isAgreed)
             guard counts else { throw EarlyEnd.needsAttention }
         }
@@ -107,8 +110,8 @@ package struct SetupProcedure {
         }
     }
 
-    /// Whether an interactive rerun only toggles features, or home decides the names, so that setup skips the network mapping
-    /// and the final name test.
+    /// Whether an interactive rerun only toggles features, or home decides the names, so that setup
+    /// skips the network mapping and the final name test.
     private func isBrief(_ questions: SetupQuestions) -> Bool {
         questions.isAwayFromHome
             || questions.isAsked && questions.isFocused && !options.changesNames

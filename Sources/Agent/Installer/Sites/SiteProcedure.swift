@@ -44,7 +44,7 @@ package struct SiteProcedure {
             try service.switchCluster(nil)
             if session.isAsked, !session.dryRun { try await settleNetworks(&preview, &request) }
             try session.say(preview.previewLines)
-            try session.confirm(isSure: preview.lostNames.isEmpty)
+            try session.confirm(isSure: preview.lostNames.isEmpty && preview.gainedNames.isEmpty)
             request.dryRun = false
             let answer = try await client.answer(to: SiteAPI.join(request))
             guard try await switchCluster(answer.switch, service) else { return }
@@ -107,7 +107,10 @@ package struct SiteProcedure {
             let answer = try await client.answer(to: SiteAPI.remove(.init(site: site)))
             try session.say(
                 [
-                    "\(answer.site) is removed. If its hosts still run, run there: pipamctl site leave"
+                    """
+                    \(answer.site) is removed. If its hosts still run, run there: pipamctl site \
+                    leave
+                    """
                 ] + answer.adviceLines)
         }
     }
@@ -120,7 +123,10 @@ package struct SiteProcedure {
         try service.switchCluster(change ?? "")
         guard service.isManaged else {
             try session.say([
-                "systemd does not run here. When the agent has ended, run pipam enroll, and start it again."
+                """
+                systemd does not run here. When the agent has ended, run pipam enroll, and start \
+                it again.
+                """
             ])
             return false
         }

@@ -55,10 +55,8 @@ struct ClusterCheck: Sendable {
         let otherHome = cluster.removals.otherHome
         let away = facts.sites.silent.filter { $0 != store.site && $0.name != otherHome }.compactMap
         { site in
-            // A site that has just been added has no members yet.
-            facts.sites[site].attendance.silentSinceSeconds.flatMap {
-                nowSeconds >= $0 + SiteAttendance.silenceSeconds
-                    ? Problem.siteAway(site, sinceSeconds: $0) : nil
+            facts.sites[site].attendance.silence(atSeconds: nowSeconds).map {
+                Problem.siteAway(site, sinceSeconds: $0)
             }
         }
         return away + (otherHome.map { [.twoHomes($0, facts.sites.home.name)] } ?? [])
@@ -211,7 +209,10 @@ extension ClusterFacts {
             problems.append(.twoHosts)
         }
         if !isPaused, Set(list.map(\.level)).count > 1 {
-            problems.append(.versionsDiffer(level: Int(level)))
+            let oldest = list.map(\.level).min()
+            let late = Set(list.filter { $0.level == oldest }.map(\.host.site)).subtracting([.lone])
+            problems.append(
+                .versionsDiffer(level: Int(level), waitingFor: late.sorted().map(\.name)))
         }
         return problems
     }

@@ -106,9 +106,9 @@ package struct Enrolment: Sendable {
         "made this host the one that founds the log: no other host is in the cluster"
 
     /// Whether this host has to found the log anew. The cluster's document names another node as
-    /// the founder, and there is no other host or site: this host lost its data directory, as after a
-    /// package was purged and installed again. Nobody else has the log or could admit this host. If
-    /// this node's log has entries, it continues all the same.
+    /// the founder, and there is no other host or site: this host lost its data directory, as after
+    /// a package was purged and installed again. Nobody else has the log or could admit this host.
+    /// If this node's log has entries, it continues all the same.
     private func mustBootstrapAgain(_ state: EnrolmentState) -> Bool {
         guard let document = state.document, !request.clusterDirectory.isLocal,
             state.problems.isEmpty, !state.hasOtherSites,

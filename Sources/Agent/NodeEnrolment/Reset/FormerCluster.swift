@@ -38,8 +38,8 @@ package enum FormerCluster {
         return sharedClusterID(in: clusterDirectory) ?? cluster(inFolder: FileCopies.directory)
     }
 
-    /// The cluster that the hosts of the shared directory are in now, if their site has joined or left
-    /// since they were in `own`.
+    /// The cluster that the hosts of the shared directory are in now, if their site has joined or
+    /// left since they were in `own`.
     package static func successor(of own: ClusterID, in clusterDirectory: ClusterDirectory)
         -> ClusterID?
     {

@@ -136,8 +136,8 @@ package struct ResetJournal: Sendable {
         (try? ClusterDocument.read(in: shared)).map { Array("\($0.cluster)".utf8) }
     }
 
-    /// After a `ClusterSwitch`: lets the new node found the log if the former one was to, and has the
-    /// enrolment forget that one. Until then its entry keeps other hosts from founding the log.
+    /// After a `ClusterSwitch`: lets the new node found the log if the former one was to, and has
+    /// the enrolment forget that one. Until then its entry keeps other hosts from founding the log.
     func succeedFormerNode(for request: inout EnrolmentRequest) async throws(OperationError) {
         guard cause == .site, let former = NodeID(archiveName) else { return }
         request.nodeToForget = former

@@ -23,8 +23,8 @@ package struct KnownSites: Equatable, Sendable {
     package private(set) var version: Int = Self.version
     /// The cluster that they belong to. The file means nothing in any other.
     package let cluster: ClusterID
-    /// Whether this host's site is home.
-    package let isHome: Bool
+    /// The name of this host's site; `nil` if that is home.
+    package let ownBesideHome: String?
     package let others: [Site]
     /// The CAs of the sites that were removed.
     package let removedAuthorities: [String]
@@ -32,15 +32,18 @@ package struct KnownSites: Equatable, Sendable {
     package var sinceSeconds: UInt64
 
     package init(
-        cluster: ClusterID, isHome: Bool, others: [Site], removedAuthorities: [String],
+        cluster: ClusterID, ownBesideHome: String?, others: [Site], removedAuthorities: [String],
         sinceSeconds: UInt64
     ) {
         self.cluster = cluster
-        self.isHome = isHome
+        self.ownBesideHome = ownBesideHome
         self.others = others
         self.removedAuthorities = removedAuthorities
         self.sinceSeconds = sinceSeconds
     }
+
+    /// Whether this host's site is home.
+    package var isHome: Bool { ownBesideHome == nil }
 
     /// What the host of a data directory knows; `nil` if its pipam has never had another site.
     package static func known(in data: GuardedDirectory) -> KnownSites? {

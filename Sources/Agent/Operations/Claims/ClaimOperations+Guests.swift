@@ -122,6 +122,14 @@ extension ReplicatedState {
             warnings.append(
                 mayRead ? warning : "\(claim.address) is not the guest's present address")
         }
+        if request.site != .lone, claim.site != request.site {
+            warnings.append(
+                """
+                this key has its address for the site \(claim.site); another guest needs another \
+                key
+                """
+            )
+        }
         if let vmid = request.takeoverVMID {
             warnings.append("guest \(vmid) has \(claim.address), so the claim is for that guest")
         }

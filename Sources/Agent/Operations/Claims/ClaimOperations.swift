@@ -43,7 +43,8 @@ struct ClaimOperations: Sendable {
             return try await claimAsKnown(request)
         } catch {
             guard case .addressConflict(_, _, let conflict) = error else { throw error }
-            let pool = try await store.pool(request.subnet, request.routingDomain)
+            let site = try await store.site(named: request.site)
+            let pool = try await store.pool(request.subnet, request.routingDomain, at: site)
             guard await departures.resolve(conflict, in: pool, range: try Self.range(request.range))
             else { throw error }
             return try await claimAsKnown(request)
@@ -54,13 +55,13 @@ struct ClaimOperations: Sendable {
     private func claimAsKnown(_ request: AddressClaimRequest) async throws(ControlError)
         -> AddressAnswer
     {
-        let named = try await store.pool(request.subnet, request.routingDomain)
+        let site = try await store.site(named: request.site)
+        let named = try await store.pool(request.subnet, request.routingDomain, at: site)
         let strategy = try Self.strategy(request)
         let range = try Self.range(request.range)
         let key = try key(request.holder, isID: request.id != nil, of: nil)
         let pool = await present(named, for: key)
         let user = RemoteCaller.current.flatMap { $0.user.hasToken ? $0.user.name : nil }
-        let site = try await store.site(named: request.site)
         guard site == store.site || user == nil else {
             throw .notPermitted(
                 "a token of \(store.site) claims addresses only for that site",
@@ -171,7 +172,7 @@ struct ClaimOperations: Sendable {
     private func settlement(
         _ action: ClaimAction.Kind, _ request: AddressSettleRequest
     ) async throws(ControlError) -> ClaimAction {
-        let named = try await store.pool(request.subnet, request.routingDomain)
+        let named = try await store.pool(request.subnet, request.routingDomain, at: store.site)
         let key = try key(request.holder, isID: request.id != nil, of: request.user)
         let pool = await present(named, for: key)
         try await store.awaitUpgrade()
@@ -268,6 +269,16 @@ struct ClaimOperations: Sendable {
             return .addressConflict(
                 "the address is in use, or the key already has another one",
                 remedy: "ask for any address",
+                AddressConflict(kind))
+        }
+        if case .subnetFull(.sharedPool(let pool)) = refusal {
+            return .addressConflict(
+                "\(refusal)",
+                remedy:
+                    """
+                    give each of them a range of its own: pipamctl network set \(pool.subnet) \
+                    --range FIRST-LAST
+                    """,
                 AddressConflict(kind))
         }
         if kind == .subnetFull {

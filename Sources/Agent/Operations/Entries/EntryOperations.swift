@@ -112,7 +112,7 @@ struct EntryOperations: Sendable {
     /// servers are asked and devices are avoided.
     private func addNext(_ request: EntryRequest) async throws(ControlError) -> EditAnswer {
         try await store.catchUp()
-        let pool = try await store.pool(request.address, request.routingDomain)
+        let pool = try await store.pool(request.address, request.routingDomain, at: store.site)
         if let repeated = await store.read({ Self.repetition(of: request, in: pool, $0) }) {
             return try await editor.run(repeated, plan: Self.planAdd)
         }

@@ -29,6 +29,23 @@ extension ControlStore {
         try await read { state throws(ControlError) in try ClaimPool(text, domain, in: state) }
     }
 
+    /// The network in which a site's guest gets an address. That is the site's own, if it uses the
+    /// prefix for another network than the other sites.
+    func pool(_ text: String, _ domain: String?, at site: SiteID) async throws(ControlError)
+        -> ClaimPool
+    {
+        let named = try await pool(text, domain)
+        guard site != .lone, let own = await read({ $0.separatePool(for: named, at: site) }) else {
+            return named
+        }
+        guard CIDR(text) != nil, domain == nil else {
+            throw .conflict(
+                "\(text) is not the network that \(site) has at \(named.subnet)",
+                remedy: "give \(named.subnet) alone for that one, or ask a host of the other site")
+        }
+        return own
+    }
+
     /// The network that a filter names. Throws if that, or the filter's site, does not exist.
     func pool(of filter: ListFilter) async throws(ControlError) -> ClaimPool? {
         _ = try await site(named: filter.site)

@@ -64,7 +64,10 @@ struct JoiningNetworks {
                 throw .invalid(
                     "no host or guest here is in a network \(text)",
                     remedy:
-                        "give --separate one of these: \(known.prefix(SiteJoinAnswer.listLimit).joined(separator: " "))"
+                        """
+                        give --separate one of these: \
+                        \(known.prefix(SiteJoinAnswer.listLimit).joined(separator: " "))
+                        """
                 )
             }
             ports.formUnion(found)

@@ -78,7 +78,10 @@ package struct SiteAdmissions: Sendable {
             throw .conflict(
                 "this installation is the site \(former) of another pipam",
                 remedy:
-                    "run pipamctl site leave first; if \(invitation.home) was restored from a backup, invite it there as \(former)"
+                    """
+                    run pipamctl site leave first; if \(invitation.home) was restored from a \
+                    backup, invite it there as \(former)
+                    """
             )
         }
     }
@@ -109,8 +112,9 @@ package struct SiteAdmissions: Sendable {
         let author = ControlAuthor(
             user: .init(number: 0, name: "root"), host: invitation.site.name,
             request: "pipamctl site join")
-        for command in plan.commands {
-            let result = await ControlAuthor.$current.withValue(author) {
+        for (place, command) in plan.commands.enumerated() {
+            // A bare `undo` would take a former domain for the person's last change.
+            let result = await ControlAuthor.$current.withValue(place == 0 ? author : nil) {
                 () -> Result<Receipt, ControlError> in
                 do throws(ControlError) { return .success(try await store.submit(command)) } catch {
                     return .failure(error)

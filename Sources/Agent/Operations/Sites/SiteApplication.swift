@@ -53,10 +53,12 @@ struct SiteApplication: Codable, Sendable {
     /// Describes the installation of a node.
     ///
     /// - Parameter file: the settings in its own file.
-    init(of node: NodeID, authorities: [String], file: ClusterSettings, in state: ReplicatedState)
+    init(
+        of node: NodeID, at site: SiteID, authorities: [String], file: ClusterSettings,
+        in state: ReplicatedState
+    )
         throws(ControlError)
     {
-        let site = state.site(of: node)
         let all = state.members(at: site).filter { $0.successor == nil }
         members = (all.filter { $0.node == node } + all.filter { $0.node != node }).map {
             .init(node: $0.node, name: $0.host.name, addresses: $0.addresses, isVoter: false)
@@ -71,9 +73,7 @@ struct SiteApplication: Codable, Sendable {
             formerHome = state.markingCluster
             return
         }
-        let guests = state.guests(at: site).compactMap { state.guests[$0] }.filter {
-            $0.goneAtSeconds == nil
-        }
+        let guests = state.guestsBySeniority(at: site)
         brought.hosts = state.hosts.map { Host(name: $0.name, addresses: $0.addresses) }
         brought.guests = guests.map { $0.report(under: state.rules) }
         content = Data(brought.octets)

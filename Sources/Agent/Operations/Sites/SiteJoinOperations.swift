@@ -44,6 +44,7 @@ struct SiteJoinOperations: Sendable {
             answer.isMember = true
             return answer
         }
+        try cluster.requireNoSwitch(from: membership.cluster)
         // The state of a site whose home is lost takes no commands, and none is needed.
         let closes = !request.dryRun && store.site == home
         if store.site == home { try await store.catchUp() }
@@ -80,7 +81,8 @@ struct SiteJoinOperations: Sendable {
         }
         try check(cluster, state)
         var application = try SiteApplication(
-            of: cluster.identity.node, authorities: own.authorities, file: file, in: state)
+            of: cluster.identity.node, at: store.site, authorities: own.authorities, file: file,
+            in: state)
         application.isTrial = request.dryRun
         application.separate = request.separate
         let addresses = token.addresses.map(\.text)
@@ -142,9 +144,15 @@ struct SiteJoinOperations: Sendable {
         let own = state.ownData.map { $0.kind.count($0.count) } + state.fileSettings.keysOfHome
         guard own.isEmpty else {
             throw .conflict(
-                "joining would lose what this installation has of its own: \(own.joined(separator: ", "))",
+                """
+                joining would lose what this installation has of its own: \
+                \(own.joined(separator: ", "))
+                """,
                 remedy:
-                    "if the other one has none of that, make this one home: run pipamctl site invite here, and site join there"
+                    """
+                    if the other one has none of that, make this one home: run pipamctl site \
+                    invite here, and site join there
+                    """
             )
         }
     }
@@ -182,18 +190,5 @@ extension OwnData {
         case .key: Wording.count(number, "key")
         case .provider: Wording.count(number, "provider")
         }
-    }
-}
-
-extension ClusterSettings {
-    /// The settings that decide names, and that only home's file can have.
-    fileprivate var keysOfHome: [String] {
-        let ofMappings = naming.mappings.flatMap(\.ruleKeys).filter(
-            ["services", "service_record", "public", "reverse"].contains)
-        let others = [
-            naming.selection.translations.isEmpty ? nil : "ip_map",
-            naming.reservedNames.isEmpty ? nil : "dns.reserved_names",
-        ]
-        return (Set(ofMappings).sorted() + others.compactMap(\.self)).map { "the setting \($0)" }
     }
 }

@@ -136,12 +136,17 @@ struct SiteJoinPlan {
         let limit = SiteJoinAnswer.listLimit
         let guests = trial.guests(at: site)
         let naming = trial.settings.naming
-        let names = guests.flatMap(trial.publishedNames) + successors.values
+        let ofGuests = guests.flatMap(trial.publishedNames)
+        let names = ofGuests.isEmpty ? Array(successors.values) : ofGuests
         preview.guests = guests.count
         preview.domains = Set(names.compactMap { naming.mapping(holding: $0)?.domain }).sorted()
             .prefix(limit).map(\.undotted)
         let before = Set(state.guests.keys.flatMap(state.publishedNames))
-        preview.gainedNames = trial.guests.keys.filter { $0.site != site }.flatMap(
+        let named = Set(application.guestNames.values)
+        // Without a domain, the site has left out no guest on purpose.
+        let unnamed =
+            application.mainDomain == nil ? [] : guests.filter { !named.contains($0.vmid.number) }
+        preview.gainedNames = (unnamed + trial.guests.keys.filter { $0.site != site }).flatMap(
             trial.publishedNames
         )
         .filter { !before.contains($0) }.sorted().prefix(limit).map(\.undotted)

@@ -31,13 +31,11 @@ struct SiteLeaveOperations: Sendable {
                     "\(site) is home, and cannot leave",
                     remedy: "let the other sites leave, or remove them with pipamctl site remove")
         }
+        try cluster.requireNoSwitch(from: membership.cluster)
         let isHomeThere = await store.lead.leader != nil && !cluster.wasRemoved
-        guard isHomeThere || cluster.wasRemoved || request.force else {
-            throw .unavailable(
-                "\(sites.home) cannot be reached, so it would go on counting on this site",
-                remedy:
-                    "try again when it can, or add --force and run pipamctl site remove \(site) there later"
-            )
+        let isRemoved = isHomeThere ? false : await cluster.removals.isSiteRemoved()
+        guard isHomeThere || isRemoved || request.force else {
+            throw Self.unconfirmed(site, by: sites.home, isMember: !cluster.wasRemoved)
         }
         if isHomeThere { try await store.catchUp() }
         if isHomeThere, !request.dryRun { try await haveRemoved(site, cluster) }
@@ -56,9 +54,31 @@ struct SiteLeaveOperations: Sendable {
         }
         let change = ClusterSwitch(
             from: membership.cluster, to: id, bootstrapNode: cluster.identity.node, sites: nil)
-        answer.isHomeTold = isHomeThere
+        answer.isHomeTold = isHomeThere || isRemoved
         answer.switch = String(decoding: PeerJSON.encode(change), as: UTF8.self)
         return answer
+    }
+
+    /// Why a site does not leave without home's word.
+    private static func unconfirmed(_ site: SiteID, by home: SiteID, isMember: Bool) -> ControlError
+    {
+        isMember
+            ? .unavailable(
+                "\(home) cannot be reached, so it would go on counting on this site",
+                remedy:
+                    """
+                    try again when it can, or add --force and run pipamctl site remove \(site) \
+                    there later
+                    """
+            )
+            : .conflict(
+                "this host is no member, so it may lack the latest edits and claims of \(site)",
+                remedy:
+                    """
+                    run this on another host of the site, or after pipam reset; if \(home) is \
+                    gone, add --force
+                    """
+            )
     }
 
     private func haveRemoved(_ site: SiteID, _ cluster: ClusterRuntime) async throws(ControlError) {
@@ -85,5 +105,17 @@ extension SiteLeaveAnswer {
         claims = own.claims.count
         entries = own.manualEntries.count
         sharedNetworks = departure.networks.filter(\.isShared).map(\.network.prefix.description)
+    }
+}
+
+extension ClusterRuntime {
+    /// Throws if a switch was written, which this agent has yet to follow.
+    func requireNoSwitch(from cluster: ClusterID) throws(ControlError) {
+        guard let directory = ClusterDirectory.configured(configuration.cluster.directory),
+            FormerCluster.successor(of: cluster, in: directory) != nil
+        else { return }
+        throw .unavailable(
+            "this site has just joined or left, and its agent is about to restart",
+            remedy: "in a minute, see pipamctl site list")
     }
 }

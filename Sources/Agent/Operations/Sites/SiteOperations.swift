@@ -5,6 +5,7 @@ import ControlServing
 import GuardedFiles
 import Inventory
 import NodeEnrolment
+import Records
 import StateStorage
 import Zones
 
@@ -23,6 +24,7 @@ struct SiteOperations: Sendable {
 
     func list() async throws(ControlError) -> SiteListAnswer {
         let own = store.site
+        let now = store.clock()
         let sites = await store.read { state in
             (state.sites.home == .lone ? [] : state.sites.all).map { id in
                 var site = ListedSite(name: id.name)
@@ -33,12 +35,12 @@ struct SiteOperations: Sendable {
                     $0.key.site == id && $0.value.goneAtSeconds == nil
                 }
                 site.logins = site.isHome ? .change : SiteLogins(state.sites[id].logins)
-                site.silentSince = state.sites[id].attendance.silentSinceSeconds
+                site.silentSince = state.sites[id].attendance.silence(atSeconds: now)
                 return site
             }
         }
         return SiteListAnswer(
-            time: store.clock(), sites: sites, proposedName: sites.isEmpty ? proposedName.name : nil
+            time: now, sites: sites, proposedName: sites.isEmpty ? proposedName.name : nil
         )
     }
 
@@ -105,7 +107,10 @@ struct SiteOperations: Sendable {
             throw .invalid(
                 "\"\(name)\" cannot name a site",
                 remedy:
-                    "give up to \(SiteID.nameLimitOctets) letters, digits and hyphens that begin with a letter, such as lab"
+                    """
+                    give up to \(SiteID.nameLimitOctets) letters, digits and hyphens that begin \
+                    with a letter, such as lab
+                    """
             )
         }
         return site
@@ -142,7 +147,8 @@ extension SiteRemoveAnswer {
     fileprivate init(of site: SiteID, in state: ReplicatedState) {
         self.init(site: site.name)
         let own = state.guests(at: site)
-        let all = own.flatMap(state.publishedNames).sorted()
+        let former = state.formerDomains(of: site).flatMap(state.staticSets(in:)).map(\.key.owner)
+        let all = own.flatMap(state.publishedNames).sorted() + former.sorted()
         hosts = state.members(at: site).map(\.host.name)
         guests = own.count
         editedGuests = own.count { state.guests[$0]?.isEdited == true }

@@ -50,10 +50,16 @@ struct SiteReachability {
         }
         let port = target?.port ?? MemberAddress.usualPort
         let check =
-            "check that pipam runs on \(target?.host ?? "that host"), and that routes and firewalls let TCP port \(port) pass both ways"
+            """
+            check that pipam runs on \(target?.host ?? "that host"), and that routes and firewalls \
+            let TCP port \(port) pass both ways
+            """
         guard !sources.isEmpty else { return check }
         return check
-            + "; if Proxmox's firewall is on there, run there: pvesh create /cluster/firewall/rules "
+            + """
+            ; if Proxmox's firewall is on there, run there: pvesh create \
+            /cluster/firewall/rules 
+            """
             + "--action ACCEPT --enable 1 --type in --proto tcp --dport \(port) --source "
             + sources.map(\.description).joined(separator: ",")
     }

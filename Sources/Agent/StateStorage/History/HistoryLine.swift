@@ -63,7 +63,7 @@ enum HistoryLine {
             ",\"cause\":": item.cause, ",\"comment\":": item.comment,
             ",\"kind\":": item.kind.rawValue, ",\"subject\":": item.subject,
             ",\"zone\":": item.zone, ",\"name\":": item.name, ",\"address\":": item.address,
-            ",\"guest_name\":": item.guestName,
+            ",\"guest_name\":": item.guestName, ",\"site\":": item.site,
         ]
         json.members(texts)
         let lists: KeyValuePairs<StaticString, [String]> = [

@@ -38,6 +38,8 @@ package enum HeardAddressRejection: Hashable, Sendable, CustomStringConvertible 
 package struct HeardAddressValidator {
     let state: ReplicatedState
     private lazy var networks = KnownNetworkIndex(state.networks.all(withHeard: false))
+    /// The networks with the bridges of one site, for those sites that were asked about.
+    private var networksBySite: [SiteID: KnownNetworkIndex] = [:]
     /// The addresses accepted for guests in reports that have not been applied to the state yet.
     private var reservedInBatch: [ScopedAddress: AddressUse] = [:]
 
@@ -82,7 +84,8 @@ package struct HeardAddressValidator {
         {
             return .announcedByOthers
         }
-        return prefix == nil && belongsToOtherLink(heard, interface) ? .otherNetwork : nil
+        return prefix == nil && belongsToOtherLink(heard, interface, at: guest.id.site)
+            ? .otherNetwork : nil
     }
 
     /// Checks an IPv6 address against the status of its prefix in the link's router advertisements.
@@ -187,17 +190,28 @@ package struct HeardAddressValidator {
     /// Whether the address belongs on another bridge or VLAN. It does if the port has networks of
     /// this family, none of them contains the address, and either one of them was declared or the
     /// address's network is known on other ports.
-    private mutating func belongsToOtherLink(_ heard: HeardAddress, _ interface: GuestInterface)
+    private mutating func belongsToOtherLink(
+        _ heard: HeardAddress, _ interface: GuestInterface, at site: SiteID
+    )
         -> Bool
     {
         guard let bridge = interface.bridge else { return false }
         let address = ScopedAddress(heard.address, in: interface.routingDomain)
         let port = KnownNetwork.Port(bridge: bridge, vlan: heard.tag ?? interface.vlan)
-        let containing = networks.byPrefix.containing(address)
-        guard let hasDeclared = networks.hasDeclared[port]?[address.address.family],
-            !containing.contains(where: { $0.ports.contains(port) })
+        let local = index(at: site)
+        guard let hasDeclared = local.hasDeclared[port]?[address.address.family],
+            !local.byPrefix.containing(address).contains(where: { $0.ports.contains(port) })
         else { return false }
-        return hasDeclared || containing.contains { !$0.ports.isEmpty }
+        return hasDeclared || networks.byPrefix.containing(address).contains { !$0.ports.isEmpty }
+    }
+
+    /// Another site's bridge of the same name may lead anywhere.
+    private mutating func index(at site: SiteID) -> KnownNetworkIndex {
+        guard !state.sites.others.isEmpty else { return networks }
+        let found =
+            networksBySite[site] ?? KnownNetworkIndex(state.networks.at(site).all(withHeard: false))
+        networksBySite[site] = found
+        return found
     }
 }
 

@@ -119,12 +119,12 @@ extension ReplicatedState {
         let former = hostAddresses
         hostAddresses = [:]
         for (host, addresses) in hosts.map({ ($0.id, $0.addresses) }) + linked {
-            for address in addresses.map({ ScopedAddress($0) }) {
+            for address in addresses.map({ scoped($0, on: host) }) {
                 hostAddresses[address] = min(host, hostAddresses[address] ?? host)
             }
         }
         let secondary = links.flatMap { host, links in
-            links.furtherAddresses.map { (ScopedAddress($0), host) }
+            links.furtherAddresses.map { (scoped($0, on: host), host) }
         }
         otherHostAddresses = Dictionary(
             secondary.filter { hostAddresses[$0.0] == nil }, uniquingKeysWith: min)

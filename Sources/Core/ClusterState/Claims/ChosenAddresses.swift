@@ -45,7 +45,8 @@ extension ClaimRequest {
     package func withChosenAddresses(in state: borrowing ReplicatedState, limit: Int)
         -> ClaimRequest
     {
-        guard state.rules.choosesInProposer, isAutomatic, state.validationRefusal(of: self) == nil
+        guard state.rules.choosesInProposer, isAutomatic, state.validationRefusal(of: self) == nil,
+            !state.lacksRange(for: self)
         else {
             return self
         }

@@ -37,6 +37,12 @@ extension ReplicatedState {
         return nil
     }
 
+    /// Whether another pipam may choose the same address, since neither the request nor its network
+    /// has a range.
+    package func lacksRange(for request: ClaimRequest) -> Bool {
+        request.isAutomatic && request.range == nil && configuredNetworks.needsRange(request.pool)
+    }
+
     /// Chooses an address for a request.
     func chooseAddress(for request: ClaimRequest) -> AddressResult {
         switch request.strategy {
@@ -53,7 +59,7 @@ extension ReplicatedState {
             let address = IPv6Address(high: network.high, low: mac.modifiedEUI64)
             return firstAvailable(of: [.v6(address)], for: request)
         case .sequential, .random:
-            if request.range == nil, configuredNetworks.needsRange(request.pool) {
+            if lacksRange(for: request) {
                 return .failure(.subnetFull(.sharedPool(request.pool)))
             }
             let found =

@@ -49,8 +49,8 @@ package struct GuestEntry: Hashable, Sendable {
     var isHostNameTaken = false
     /// The names that it would have, but that another site had first.
     var yieldedNames: Set<DomainName> = []
-    /// Whether its site has been silent for so long that nobody knows if it runs. This is not stored
-    /// in snapshots.
+    /// Whether its site has been silent for so long that nobody knows if it runs. This is not
+    /// stored in snapshots.
     var isSiteAway = false
     /// Whether an upgrade may have given the guest names that providers have not approved.
     package var isNamedByUpgrade = false
@@ -137,9 +137,12 @@ package struct GuestEntry: Hashable, Sendable {
         return named
     }
 
-    /// The last names of a guest that has none now. Its site keeps them from other sites.
+    /// The names that its site keeps from other sites, though the guest does not have them now: its
+    /// last ones while it has none, and its own while the operator has given it another.
     var dormantNames: [DomainName: Stamp] {
-        guest.id.site != .lone && nameStamps.isEmpty ? history.lostNames.mapValues(\.stamp) : [:]
+        guard guest.id.site != .lone else { return [:] }
+        return history.lostNames.filter { nameStamps.isEmpty || guest.hasSetAside($0.key) }
+            .mapValues(\.stamp)
     }
 
     /// Gives up `dormantNames` if the guest would not get them again.
@@ -202,7 +205,7 @@ package struct GuestEntry: Hashable, Sendable {
         nameStamps = updatedStamps(
             of: Set(publication.claims.map(\.name)), before: nameStamps, past: \.lostNames,
             new: new,
-            kind: { _ in 0 })
+            kind: { [guest] in guest.hasSetAside($0) ? 1 : 0 })
         if wasDormant, dormantNames.isEmpty {
             history.expire(for: guest, keepsNames: false, atSeconds: nowSeconds)
         }
@@ -228,5 +231,13 @@ package struct GuestEntry: Hashable, Sendable {
     /// The addresses on its interfaces, as they are published.
     func publishedAddresses(under policy: NamingPolicy) -> Set<ScopedAddress> {
         addresses { policy.selection.published(for: $0.address.address) }
+    }
+}
+
+extension Guest {
+    /// Whether this is its name from Proxmox, which it gets back when the operator's edit is
+    /// undone. That matters only among sites.
+    fileprivate func hasSetAside(_ published: DomainName) -> Bool {
+        id.site != .lone && overrides.name != nil && published.firstLabelText == name?.lowercased()
     }
 }

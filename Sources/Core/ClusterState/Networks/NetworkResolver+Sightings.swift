@@ -55,7 +55,7 @@ extension NetworkResolver {
     /// prefixes, they are treated as its subnets and are shown.
     package var listed: [KnownNetwork] {
         let all = all()
-        let hostPools = Set(state.links.values.flatMap(\.networkSightings).map(\.pool))
+        let hostPools = Set(state.links.keys.flatMap(state.networkSightings).map(\.pool))
         let configured = PrefixIndex(pools: all.filter(\.hasConfiguredPrefix).map(\.network.pool))
         let pools = PrefixIndex(pools: all.map(\.network.pool))
         let withOneNested = Set(
@@ -137,7 +137,7 @@ extension NetworkResolver {
             !$0.key.isHeard && isWanted($0.key) && counts($0.key)
         }
         return ofGuests
-            + links.flatMap(\.value.networkSightings).filter(isWanted).map { ($0, 1) }
+            + links.map(\.key).flatMap(state.networkSightings).filter(isWanted).map { ($0, 1) }
     }
 
     /// Whether a guest's sighting is from the site that counts.
@@ -245,10 +245,10 @@ extension NetworkResolver {
                     ?? []
             }
         let hosts = state.hostAddresses.filter {
-            pool.routingDomain == .global && pool.subnet.contains($0.key.address)
+            pool.routingDomain == $0.key.routingDomain && pool.subnet.contains($0.key.address)
                 && (site ?? $0.value.site) == $0.value.site
         }
-        found += Set(hosts.values).flatMap { state.links[$0]?.networkSightings ?? [] }
+        found += Set(hosts.values).flatMap(state.networkSightings)
             .filter { $0.isContained(in: pool) && isOutsideNested($0.pool.subnet.network.number) }
         return found.map { sighting in
             var adjusted = sighting

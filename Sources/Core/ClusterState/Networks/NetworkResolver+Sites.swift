@@ -50,7 +50,7 @@ extension ReplicatedState {
     /// The networks in which a site has hosts, guests or claims, sorted.
     package func pools(at site: SiteID) -> [ClaimPool] {
         let ofGuests = guestAddresses.networkSightingCounts.keys.filter { $0.site == site }
-        let ofHosts = links.filter { $0.key.site == site }.values.flatMap(\.networkSightings)
+        let ofHosts = links.keys.filter { $0.site == site }.flatMap(networkSightings)
         return Set((ofGuests + ofHosts).map(\.pool) + claims(at: site).map(\.pool)).sorted()
     }
 }

@@ -13,7 +13,7 @@ struct NetworkSighting: Hashable, Sendable {
         case trunk
     }
 
-    let pool: ClaimPool
+    var pool: ClaimPool
     var source: Source
     var port: KnownNetwork.Port?
     /// The VLAN tag that a guest's NIC needs to be on `port`.

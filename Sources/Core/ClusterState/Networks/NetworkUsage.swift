@@ -158,7 +158,7 @@ extension ReplicatedState {
         add(otherHostAddresses.keys)
         add(sdn.addresses.addresses.filter(addressTable.hasSDNEntry))
         add(guestAddresses.gatewayCounts.keys)
-        add(links.values.flatMap(\.routers).map { ScopedAddress($0) })
+        add(hostsRouters)
         for network in configuredNetworks.all + sdn.networks {
             add(network.gateways.map { ScopedAddress($0, in: network.routingDomain) })
         }

@@ -8,7 +8,7 @@ extension ReplicatedState {
     package var ownData: [(kind: OwnData, count: Int)] {
         let redirected = Set(redirectionsOfSetup.map(\.key.owner))
         let statics = zones.statics
-        let ofEntries = Set(entries.all.values.compactMap(\.recordKey))
+        let ofEntries = Set(entries.all.values.flatMap(\.recordKeys))
         let file = fileSettings
         let domains = Set(file.naming.mappings.map(\.domain))
         let counts: [OwnData: Int] = [
@@ -22,7 +22,8 @@ extension ReplicatedState {
             .zone: statics.zones.keys.count { !redirected.contains($0) }
                 + (domains.isEmpty ? 0 : file.naming.zones.count { !domains.contains($0) }),
             .signedZone: zones.signed.count,
-            .network: file.networks.count + configuredSettings.addedNetworks.count,
+            .network: file.networks.count
+                + configuredSettings.addedNetworks.count { !$0.isOnlyShared },
             .guestEdit: guests.values.count(where: \.isEdited),
             .key: updateKeys.count,
             .provider: file.providerNames.count,
@@ -40,4 +41,26 @@ extension ReplicatedState {
 /// A kind of thing that people make.
 package enum OwnData: CaseIterable, Sendable {
     case entry, record, claim, zone, signedZone, network, guestEdit, key, provider
+}
+
+extension AddedNetwork {
+    /// Whether it says no more than that another pipam is in the network too, which joining ends.
+    fileprivate var isOnlyShared: Bool {
+        var plain = AddedNetwork(amending: network.pool)
+        plain.isShared = true
+        return self == plain
+    }
+}
+
+extension ClusterSettings {
+    /// The settings that decide names, and that only home's file can have.
+    package var keysOfHome: [String] {
+        let ofMappings = naming.mappings.flatMap(\.ruleKeys).filter(
+            ["services", "service_record", "public", "reverse"].contains)
+        let others = [
+            naming.selection.translations.isEmpty ? nil : "ip_map",
+            naming.reservedNames.isEmpty ? nil : "dns.reserved_names",
+        ]
+        return (Set(ofMappings).sorted() + others.compactMap(\.self)).map { "the setting \($0)" }
+    }
 }

@@ -1,5 +1,6 @@
 package import Inventory
 import Problems
+import Records
 import Zones
 
 extension ReplicatedState {
@@ -17,6 +18,7 @@ extension ReplicatedState {
         removeGuestsAndClaims(at: site)
         zones.followOperator()
         var changes = applySteps([], by: nil)
+        for apex in formerDomains(of: site) { changes += expireZone(apex).changes }
         sdn.remove(site)
         links = links.filter { $0.key.site != site }
         hosts.removeAll { $0.site == site }
@@ -40,21 +42,31 @@ extension ReplicatedState {
         return (.done, changes)
     }
 
-    /// The site may go on in the same network, so its addresses are given out last.
+    /// The zones that only lead a site's former names to its present ones, sorted.
+    package func formerDomains(of site: SiteID) -> [DomainName] {
+        Set((settings.naming.sites[site]?.mappings ?? []).map(\.domain)).sorted().filter { apex in
+            zones.isStaticZone(apex) && zones.statics.zones[apex]?.endsAtSeconds != nil
+                && staticSets(in: apex).allSatisfy { $0.key.type == .cname }
+        }
+    }
+
+    /// The site may go on in the same network, so its addresses are given out last, also to a key
+    /// like one of its own.
     private mutating func removeGuestsAndClaims(at site: SiteID) {
-        let own = claims(at: site)
-        for claim in own { claimStore.removeWithReservations(claim) }
-        claimStore.recordEnded(own, claimContext)
+        var used = Set<ScopedAddress>()
+        for claim in claims(at: site) {
+            claimStore.removeWithReservations(claim)
+            used.insert(claim.scopedAddress)
+        }
         for id in guests(at: site) {
-            let used = (guests[id]?.usedAddresses ?? []).sorted().filter {
-                endedClaim(on: $0) == nil && AddressClass.rejection(of: $0.address) == nil
-            }
-            let ended = used.compactMap {
-                endedClaim(remembering: $0, as: .token("\($0.address) of the former site \(site)"))
-            }
-            claimStore.recordEnded(ended, claimContext)
+            used.formUnion(guests[id]?.usedAddresses ?? [])
             remove(id)
         }
+        let ended = used.sorted().filter { AddressClass.rejection(of: $0.address) == nil }
+            .compactMap {
+                endedClaim(remembering: $0, as: .token("\($0.address) of the former site \(site)"))
+            }
+        claimStore.recordEnded(ended, claimContext)
     }
 }
 

@@ -18,6 +18,15 @@ extension ReplicatedState {
         guests.keys.filter { $0.site == site }.sorted()
     }
 
+    /// The guests of a site that were not destroyed, in the order in which they got their names.
+    package func guestsBySeniority(at site: SiteID) -> [GuestEntry] {
+        let first = { (entry: GuestEntry) in
+            (entry.nameStamps.values.map(\.order).min() ?? .max, entry.guest.id)
+        }
+        return guests.values.filter { $0.guest.id.site == site && $0.goneAtSeconds == nil }
+            .sorted { first($0) < first($1) }
+    }
+
     /// The names that are answered for a guest, sorted.
     package func publishedNames(of id: GuestID) -> [DomainName] {
         (guests[id]?.nameStamps ?? [:]).keys.filter { zones.occupants(of: $0).contains(id) }
@@ -37,9 +46,12 @@ extension ReplicatedState {
         if sites.home == .lone { self = renamingSite(.lone, to: addition.home) }
         sites.others.insert(site)
         sites[site].authorities = addition.content.authorities
-        if !addition.separatePorts.isEmpty {
+        // A site that returns to a restored home brings nothing, and keeps what the backup has.
+        if !addition.separatePorts.isEmpty || !addition.content.hosts.isEmpty {
             sites[site].separatePorts = addition.separatePorts
-            sites[site].routingDomain = site.routingDomain
+            sites[site].routingDomain =
+                addition.separatePorts.isEmpty ? .global : site.routingDomain
+            updateHostAddresses()
         }
         sites[sites.home].authorities = addition.homeAuthorities
         sites.formerAuthorities.removeAll(where: addition.content.authorities.contains)
@@ -49,6 +61,8 @@ extension ReplicatedState {
             let id = report.guest.id
             report.guest.id = GuestID(
                 vmid: VMID(id.vmid.number, at: site), incarnation: id.incarnation)
+            // Of two guests that want one name, the earlier one keeps it.
+            orderOffset += 1
             store(report)
         }
         return (.done, changes + commitZones())
@@ -59,7 +73,10 @@ extension ReplicatedState {
         guard sites.home == .lone || sites.home == addition.home else {
             return .unknownSite(addition.home)
         }
-        guard site != addition.home, members(at: site).isEmpty else {
+        // What names no site would pass to a new one with the first site's name.
+        guard site != addition.home, members(at: site).isEmpty,
+            site != sites.first || sites.contains(site)
+        else {
             return .unusableSite(.duplicateSite(site))
         }
         let authorities = Set(addition.content.authorities)

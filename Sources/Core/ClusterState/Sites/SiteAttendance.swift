@@ -31,6 +31,12 @@ package struct SiteAttendance: Hashable, Sendable {
 
     package init() {}
 
+    /// Since when the site has been silent, once that counts. One that has just been added has no
+    /// members yet.
+    package func silence(atSeconds now: UInt64) -> UInt64? {
+        silentSinceSeconds.flatMap { now >= $0 + Self.silenceSeconds ? $0 : nil }
+    }
+
     /// The attendance as the leader finds it now. A new leader counts every silence from zero, so a
     /// host that was silent stays so until it answers.
     ///

@@ -6,7 +6,7 @@ package struct SiteContent: Hashable, Sendable {
     package var authorities: [String] = []
     package var rules = SiteRules()
     package var hosts: [Host] = []
-    /// Its guests. Only its state knows the last address of one that is stopped.
+    /// Its guests, by seniority. Only its state knows the last address of one that is stopped.
     package var guests: [GuestReport] = []
 
     package init() {}

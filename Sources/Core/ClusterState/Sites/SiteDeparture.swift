@@ -86,12 +86,7 @@ package struct SiteDeparture {
     private func copyEntries(into own: inout ReplicatedState) {
         for entry in entries {
             own.entries.put(entry, at: entry.address)
-            let pointer = RecordSetKey(
-                owner: DomainName(reverseOf: entry.address.address), type: .ptr)
-            let keys =
-                [entry.recordKey, entry.reverseNameKey, pointer].compactMap(\.self)
-                + entry.aliases.map { RecordSetKey(owner: $0, type: .cname) }
-            for key in keys {
+            for key in entry.recordKeys {
                 guard let set = joint.zones.statics.sets[key] else { continue }
                 let comment = joint.staticNote(of: StaticKey(key))?.comment ?? ""
                 own.setStatic(set, at: StaticKey(key), comment: comment, by: nil)
@@ -130,5 +125,14 @@ extension Claim {
         if case .owned(let text, let user) = key { claim.key = .owned(text, by: plain(user)) }
         claim.requestingUser = requestingUser.map(plain)
         return claim
+    }
+}
+
+extension ManualEntry {
+    /// The record sets that may be the entry's.
+    var recordKeys: [RecordSetKey] {
+        let pointer = RecordSetKey(owner: DomainName(reverseOf: address.address), type: .ptr)
+        return [recordKey, reverseNameKey, pointer].compactMap(\.self)
+            + aliases.map { RecordSetKey(owner: $0, type: .cname) }
     }
 }

@@ -331,11 +331,12 @@ extension Naming {
         }
     }
 
-    /// Claims the shared names that the operator gave to all guests in the networks that contain
-    /// the address.
+    /// Claims the shared names that the operator gave to all of home's guests in the networks that
+    /// contain the address.
     private mutating func claimServiceRecords(_ verdict: AddressVerdict) {
         let address = verdict.address
         guard let mapping = policy.mapping(for: address), !mapping.serviceRecords.isEmpty,
+            policy.sites[guest.id.site] == nil,
             policy.objection(to: guest, in: mapping) == nil
         else { return }
         for name in mapping.serviceRecords.filter({ $0.key.contains(address.address) }).values

@@ -64,7 +64,28 @@ extension NamingPolicy {
     /// Whether a guest may choose names in a mapping's domain.
     func trusts(_ guest: Guest, in mapping: Mapping) -> Bool {
         guard let own = sites[guest.id.site] else { return mapping.trusts(guest) }
-        return own.mappings(behind: mapping, for: guest).contains { $0.trusts(guest) }
+        return own.mappings(behind: mapping, for: guest).contains { former in
+            guard former.trusts(guest) else { return false }
+            guard former.domain != mapping.domain else { return true }
+            return !mapping.isPublic
+                && successors(of: former, at: guest.id.site).contains(mapping.domain)
+        }
+    }
+
+    /// The domains that the networks of a site's own mapping have now, as wholes. One for a part
+    /// of such a network is home's own business.
+    private func successors(of former: Mapping, at site: SiteID) -> [DomainName] {
+        former.networks.compactMap { prefix in
+            [site.routingDomain, former.routingDomain].lazy.compactMap { domain in
+                mappings.filter { $0.routingDomain == domain }
+                    .flatMap { joint in
+                        joint.networks.filter { $0.contains(prefix) }.map {
+                            ($0.prefixLength, joint.domain)
+                        }
+                    }
+                    .max { $0.0 < $1.0 }?.1
+            }.first
+        }
     }
 
     /// The domains that a site has given up, each with the one that its networks have now.
@@ -72,9 +93,8 @@ extension NamingPolicy {
         var moves = DomainMoves()
         for own in sites[site]?.mappings ?? []
         where mapping(holding: own.domain)?.domain != own.domain {
-            let joint = mappings.filter(own.overlaps)
-            let covering = joint.first { $0.networks.contains(where: own.networks.contains) }
-            moves.targets[own.domain] = (covering ?? joint.first)?.domain
+            moves.targets[own.domain] =
+                successors(of: own, at: site).first ?? mappings.first(where: own.overlaps)?.domain
         }
         return moves
     }

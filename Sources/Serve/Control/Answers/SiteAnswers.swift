@@ -76,7 +76,7 @@ package struct SiteJoinAnswer: Codable, Hashable, Sendable {
     package var renameCount = 0
     /// The names that its guests lose.
     package var lostNames: [String] = []
-    /// The names that guests of other sites get, in networks that had no domain.
+    /// The names that guests get since only the other side has a domain for their network.
     package var gainedNames: [String] = []
     /// The prefixes that another site has too.
     package var networks: [CommonPrefix] = []

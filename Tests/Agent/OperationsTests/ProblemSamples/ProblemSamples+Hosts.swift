@@ -68,7 +68,10 @@ extension ProblemSamples {
             .memberSilent("pve3", isVoter: true, isDeleted: false, networkRemedy: nil),
             .memberSilent("pve2", isVoter: false, isDeleted: false, networkRemedy: network),
             .removedHostBack("pve3", isFenced: true), .joinWaiting("pve3"), .leaderSilent("pve1"),
-            .versionsDiffer(level: 6), .settingsWaiting(removing: 2),
+            .versionsDiffer(level: 6), .versionsDiffer(level: 9, waitingFor: ["lab"]),
+            .settingsOfHome(
+                ["the provider netbox"], in: "/etc/pve/pipam/cluster.toml", home: "office"),
+            .settingsWaiting(removing: 2),
             .recordsLeftBehind(
                 count: 1, examples: ["nas.example.com."],
                 path: "/var/lib/pipam/former/1/records.txt"),

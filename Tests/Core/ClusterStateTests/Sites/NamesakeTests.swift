@@ -103,6 +103,18 @@ import Zones
         #expect(try sites.addresses("shop").count == 1 && sites.addresses("shop-lab") == [])
     }
 
+    @Test mutating func anEditOfTheNameCanBeUndoneAMonthLater() throws {
+        let id = try #require(sites.guest(100, at: .office)).guest.id
+        var edited = GuestOverrides()
+        edited.name = "shop"
+        try sites.apply(.edit(.guest(GuestEdit(id, from: .init(), to: edited))), by: .office)
+        try sites.cluster.advance(by: 30 * 86_400)
+        try sites.cluster.restart()
+        try expect(web: nil, lab: "10.0.2.101")
+        try sites.apply(.edit(.guest(GuestEdit(id, from: edited, to: .init()))), by: .office)
+        try expect(web: "10.0.1.100", lab: "10.0.2.101")
+    }
+
     @Test mutating func bothKeepTheirLabelsInANewDomain() throws {
         try moveToNewDomain()
         #expect(try sites.addresses("web", in: "example.org") == ["10.0.1.100"])

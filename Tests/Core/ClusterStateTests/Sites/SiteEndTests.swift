@@ -59,11 +59,12 @@ import Zones
         #expect(found == [["10.0.1.100"], [], ["10.0.2.9"]])
     }
 
-    @Test mutating func theAddressOfARemovedSitesClaimIsNotTheNextOne() throws {
+    @Test(arguments: ["next", "of lab"])
+    mutating func theAddressOfARemovedSitesClaimIsNotTheNextOne(key: String) throws {
         let former = try #require(sites.state.claims(at: lab).first).scopedAddress
         try sites.removeLab()
         var request = ClaimRequest(
-            pool: ClaimPool(try #require(CIDR("10.0.0.0/8"))), key: .token("next"),
+            pool: ClaimPool(try #require(CIDR("10.0.0.0/8"))), key: .token(key),
             strategy: .sequential)
         request.site = .lone
         #expect(try sites.apply(.claim(request), by: .office).refusal == nil)
@@ -87,7 +88,8 @@ import Zones
             pool: ClaimPool(try #require(CIDR("10.0.0.0/8"))), key: .token("next"),
             strategy: .sequential)
         let step = state.execute(Command(.claim(request), atSeconds: state.clockSeconds), by: nil)
-        #expect(step.outcome.refusal != nil && state.claims.count == 1)
+        #expect(step.outcome.refusal == .subnetFull(.sharedPool(request.pool)))
+        #expect(request.withChosenAddresses(in: state, limit: 8).chosen == nil)
     }
 
     @Test mutating func anInstallationThatIsJoiningStoresNothingOfPeoples() throws {

@@ -84,6 +84,55 @@ import Zones
         #expect(try sites.addresses("wiki") == ["10.0.2.100"])
     }
 
+    @Test func theEarlierOfTwoNamesakesKeepsItsName() throws {
+        var lab = try ClusterUnderTest(["pve"])
+        for number: UInt32 in [105, 101] {
+            var report = try ClusterUnderTest.report(number, on: "pve", "10.0.2.\(number)")
+            report.guest.name = "web"
+            try lab.apply(.reportGuests([report]), by: 1)
+        }
+        var addition = SiteAddition(TwoSites.Site.lab.id, beside: TwoSites.Site.office.id)
+        addition.content.guests = lab.state.guestsBySeniority(at: .lone).map {
+            $0.report(under: lab.state.rules)
+        }
+        var office = try ClusterUnderTest(["pve"])
+        try office.apply(.addSite(addition), by: 1)
+        try office.restart()
+        #expect(
+            office.state.zones.set(try StateUnderTest.key("web.example.com"))?.presentations == [
+                "10.0.2.105"
+            ])
+    }
+
+    @Test func trustEndsWithTheSitesOwnNetworks() throws {
+        let infra = NamingPolicy.Mapping(
+            domain: try StateUnderTest.name("infra.example.com"),
+            networks: [try #require(CIDR("10.0.2.128/25"))])
+        var sites = try TwoSites(rules: Self.rules { $0.trustsAll = true }) {
+            $0.settings.naming.mappings.append(infra)
+            try $0.apply(.configure($0.settings), by: 1)
+        }
+        try sites.see(100, at: .lab, "vm") {
+            $0.settings.aliases = ["wiki.example.com", "ldap.infra.example.com"]
+        }
+        let names = sites.state.publishedNames(
+            of: try #require(sites.guest(100, at: .lab)).guest.id)
+        #expect(names.map(\.undotted) == ["vm.example.com", "wiki.example.com"])
+    }
+
+    @Test func aNameForAllGuestsOfANetworkIsForHomesAlone() throws {
+        var sites = try TwoSites {
+            let network = $0.settings.naming.mappings[0].networks[0]
+            $0.settings.naming.mappings[0].serviceRecords = [
+                network: try StateUnderTest.name("workers.example.com")
+            ]
+            try $0.apply(.configure($0.settings), by: 1)
+        }
+        try sites.see(100, at: .office, "one")
+        try sites.see(100, at: .lab, "two")
+        #expect(try sites.addresses("workers") == ["10.0.1.100"])
+    }
+
     @Test func homesNewSettingsKeepTheSitesRules() throws {
         let rules = try Self.rules { $0.trustedPools = ["infra"] }
         var sites = try TwoSites(rules: rules)

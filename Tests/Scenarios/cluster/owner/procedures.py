@@ -11,13 +11,13 @@ from rig.waiting import has_become, stays, wait
 
 from owner.site import RECOVER, Site
 
-# Each procedure by its name, with the numbers of hosts for which it is meant.
-PROCEDURES: dict[str, tuple[Callable[[Site], None], range]] = {}
+# Each procedure by its name, with whether it is meant for so many hosts.
+PROCEDURES: dict[str, tuple[Callable[[Site], None], Callable[[Site], bool]]] = {}
 
 
 def procedure(least: int = 1, most: int = 5):
     def declare(function):
-        PROCEDURES[function.__name__] = (function, range(least, most + 1))
+        PROCEDURES[function.__name__] = (function, lambda site: least <= len(site.hosts) <= most)
         return function
 
     return declare

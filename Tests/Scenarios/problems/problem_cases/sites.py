@@ -1,7 +1,7 @@
 """Several Proxmox installations that are one pipam."""
 
-from problem_lab import DOMAIN, UNITS, Lab, case
-from rig.waiting import becomes
+from problem_lab import DOMAIN, NETWORK, UNITS, Lab, case
+from rig.waiting import becomes, wait
 from site_lab import Installation
 
 RECOVER = "pipamctl cluster recover --yes-i-lost-the-majority"
@@ -36,15 +36,46 @@ def each_site_is_off_in_turn(lab: Lab) -> None:
     problem.ends()
 
 
-@case("two_homes", hosts=1, bare=True, slow=True)
-def a_site_is_recovered_during_an_outage(lab: Lab) -> None:
+def recover_during_an_outage(lab: Lab, removes_home: bool):
+    """Returns the site, and the problem that both show once they meet."""
     shop = with_shop(lab)
     lab.network.part([lab.leader.node], [shop.host.node])
     lab.see("home_unreachable", on=[shop.host])
     shop.host.type(RECOVER)
+    if removes_home:
+        shop.host.type("pipamctl site remove office")
     lab.network.heal()
-    problem = lab.see("two_homes", on=[shop.host, lab.leader])
+    problem = lab.see("two_homes", on=[lab.leader] if removes_home else [shop.host, lab.leader])
     lab.change(lab.leader, "unfenced")
+    return shop, problem
+
+
+@case(hosts=1, bare=True, slow=True)
+def a_recovered_site_removes_its_former_home(lab: Lab) -> None:
+    recover_during_an_outage(lab, removes_home=True)
+
+
+@case("two_homes", hosts=1, bare=True, slow=True)
+def a_site_is_recovered_during_an_outage(lab: Lab) -> None:
+    shop, problem = recover_during_an_outage(lab, removes_home=False)
     problem.type("pipam reset", shop.host)
     problem.ends()
     becomes("shop follows", lambda: shop.host.dns.resolve(f"unfenced.{DOMAIN}"), ["10.0.9.1"])
+
+
+@case(hosts=1, bare=True, slow=True)
+def one_prefix_stands_for_two_networks(lab: Lab) -> None:
+    lab.start()
+    lab.set_up()
+    shop = Installation(lab, "shop")
+    shop.start()
+    shop.host.ip("address add 10.0.5.3/24 dev vmbr0")
+    shop.add_container(shop.host, 102, "twin", "10.0.5.1")
+    shop.host.type(f"pipamctl site join - --separate {NETWORK}", paste=shop.invitation(lab.leader))
+    for name in ("web1", "twin"):
+        becomes(name, lambda name=name: lab.leader.dns.resolve(f"{name}.{DOMAIN}"), ["10.0.5.1"])
+    wait("the host's address", lambda: "10.0.5.3" in lab.leader.ctl("address", "list"))
+    claim = ("address", "claim", NETWORK, "--print", "address", "--key")
+    found = [lab.leader.ctl(*claim, "a"), lab.leader.ctl(*claim, "b"), shop.host.ctl(*claim, "c")]
+    found.append(lab.leader.ctl(*claim, "d", "--site", "shop"))
+    assert "".join(found).split() == ["10.0.5.2", "10.0.5.3", "10.0.5.4", "10.0.5.5"], found

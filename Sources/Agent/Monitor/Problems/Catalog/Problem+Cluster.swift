@@ -247,12 +247,16 @@ extension Problem {
         """
     )
 
-    static func versionsDiffer(level: Int) -> Problem {
-        Problem(
+    /// - Parameter sites: those with members of the oldest version; none while there is one site.
+    static func versionsDiffer(level: Int, waitingFor sites: [String] = []) -> Problem {
+        let end =
+            sites.isEmpty
+            ? "" : " until all hosts of \(sites.joined(separator: " and ")) are upgraded"
+        return Problem(
             .versionsDiffer, .agent,
             """
             the cluster has members of several versions, so newer features wait: the level stays \
-            at \(level)
+            at \(level)\(end)
             """
         )
     }

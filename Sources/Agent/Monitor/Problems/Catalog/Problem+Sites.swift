@@ -24,11 +24,14 @@ extension Problem {
         return Problem(
             .homeUnreachable, .agent,
             """
-            the site \(home.name) cannot be reached: DNS still answers, but new guests get no names, \
-            and claims and edits fail
+            the site \(home.name) cannot be reached: DNS still answers, but new guests get no \
+            names, and claims and edits fail
             """,
             remedies: [
-                "start the hosts of \(home.name), and check that \(places) and this host reach each other",
+                """
+                start the hosts of \(home.name), and check that \(places) and this host reach each \
+                other
+                """,
                 "if \(home.name) is lost for good, see `pipamctl cluster recover --help`",
             ], absentHosts: voters.map(\.name))
     }
@@ -37,11 +40,14 @@ extension Problem {
         Problem(
             .twoHomes, .agent,
             """
-            both \(min(first, second)) and \(max(first, second)) act as home since a recovery, and may \
-            give out the same address
+            both \(min(first, second)) and \(max(first, second)) act as home since a recovery, and \
+            may give out the same address
             """,
             remedies: [
-                "on each host of the site whose changes since then are to be put aside, run `pipam reset`"
+                """
+                on each host of the site whose changes since then are to be put aside, run `pipam \
+                reset`
+                """
             ])
     }
 }

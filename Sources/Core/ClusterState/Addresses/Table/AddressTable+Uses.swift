@@ -122,9 +122,9 @@ extension AddressTable {
                 ? .declared : .sdn
         }
         if let count = state.guestAddresses.gatewayCounts[address] { return .guests(count) }
-        guard address.routingDomain == .global else { return nil }
-        return state.links.filter { $1.routers.contains(address.address) }.keys.min()
-            .map(AddressUse.GatewayEvidence.host)
+        return state.links.filter {
+            $1.routers.contains(address.address) && state.scoped(address.address, on: $0) == address
+        }.keys.min().map(AddressUse.GatewayEvidence.host)
     }
 
     private func isNameServer(_ address: ScopedAddress, _ declared: [Network]) -> Bool {

@@ -12,7 +12,7 @@ package struct ObservedInfrastructure {
     package init(_ state: ReplicatedState, overlapping pool: ClaimPool? = nil) {
         let isWanted = { (address: ScopedAddress) in pool?.subnet.contains(address.address) ?? true
         }
-        let routers = state.links.values.flatMap(\.routers).map { ScopedAddress($0) }
+        let routers = state.hostsRouters
         hosts = PrefixIndex(state.hostAddresses.keys.filter(isWanted), address: { $0 })
         otherHostAddresses = PrefixIndex(
             state.otherHostAddresses.keys.filter(isWanted), address: { $0 })
