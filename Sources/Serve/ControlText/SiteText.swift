@@ -17,7 +17,8 @@ extension SiteListAnswer: TabularAnswer {
             let silence = site.silentSince.map { "silent since \(Wording.past($0, now: time))" }
             table.append(
                 site.name, silence ?? (site.isHome ? "home" : "up"), "\(site.guests)",
-                site.logins.rawValue, Wording.list(site.hosts))
+                site.logins == .nothing ? "only root" : site.logins.rawValue,
+                Wording.list(site.hosts))
         }
         return table.text
     }
@@ -51,7 +52,7 @@ extension SiteJoinAnswer {
             "\(site) has \(Wording.count(guests, "guest")). "
                 + (domains.isEmpty
                     ? "None is in a network that has a domain yet."
-                    : "They get their names in \(Wording.all(domains))\(place).")
+                    : "\(Wording.getNames(guests)) in \(Wording.all(domains))\(place).")
         ]
         lines += formerDomains.map { domain in
             domain.endsAt.map { "Their names in \(domain.name) work until \(Wording.day($0))." }
@@ -101,22 +102,16 @@ extension SiteJoinAnswer {
 extension SiteLeaveAnswer {
     /// What the owner agrees to, a line each.
     package var previewLines: [String] {
-        let shared =
-            """
+        let shared = """
             \(home) goes on giving out addresses of \(Wording.all(sharedNetworks)), so \(site) \
             gives out none there until it has a range.
             """
         return [
-            """
-            \(site) becomes a pipam of its own, with \(Wording.count(guests, "guest")). They get \
-            their 
-            """
-                + "names in \(Wording.all(domains)), and lose those that they have now.",
-            """
-            It keeps the edits of \(Wording.count(editedGuests, "guest")), \
-            \(Wording.count(claims, "claim")), 
-            """
-                + "and a copy of its networks with \(Wording.count(entries, "entry", "entries")).",
+            "\(site) becomes a pipam of its own. Its names move to \(Wording.all(domains)), "
+                + "and the present ones end.",
+            "It keeps \(Wording.count(guests, "guest"))\(Wording.edited(editedGuests)), "
+                + "\(Wording.count(claims, "claim")), and a copy of its networks"
+                + (entries == 0 ? "." : " with \(Wording.count(entries, "entry", "entries"))."),
             "All other records, zones, keys and the history stay with \(home).",
         ] + (sharedNetworks.isEmpty ? [] : [shared])
             + ["The agents of \(site) restart, which interrupts their DNS for some seconds."]
@@ -140,7 +135,7 @@ extension SiteRemoveAnswer {
         let more = nameCount > names.count ? ["  and \(nameCount - names.count) more"] : []
         return [
             "The site \(site) goes, with \(Wording.count(hosts.count, "host")), "
-                + "\(Wording.count(guests, "guest")), the edits of \(editedGuests) of them, and "
+                + "\(Wording.count(guests, "guest"))\(Wording.edited(editedGuests)) and "
                 + "\(Wording.count(claims, "claim")). That cannot be undone."
         ] + (names.isEmpty ? [] : ["These names end:"]) + names.map { "  \($0)" } + more
             + ["Its networks and their entries stay. Its addresses are given out last."]
@@ -158,6 +153,14 @@ extension SiteRemoveAnswer {
 }
 
 extension Wording {
+    fileprivate static func getNames(_ guests: Int) -> String {
+        guests == 1 ? "It gets its name" : "They get their names"
+    }
+
+    fileprivate static func edited(_ guests: Int) -> String {
+        guests == 0 ? "" : " (\(guests) with edits)"
+    }
+
     /// "a, b and c"
     fileprivate static func all(_ texts: [String]) -> String {
         guard let last = texts.last, texts.count > 1 else { return texts.joined() }

@@ -241,7 +241,8 @@ import Testing
     @Test func aLargeRequestIsRefused() async throws {
         try await withNonMember { client, node in
             try await client.shakeHands()
-            var word = FrameHeader.word(kind: .join, octets: 0) | 16_385
+            var word =
+                FrameHeader.word(kind: .join, octets: 0) | UInt64(FrameHeader.maximumOctets + 1)
             await client.write(withUnsafeBytes(of: &word) { Array($0) })
             _ = try await client.closed()
             #expect(await node.refusals() == [.frame: 1])

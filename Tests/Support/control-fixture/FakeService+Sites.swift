@@ -28,7 +28,7 @@ extension FakeService {
         office.hosts = ["pve1", "pve2", "pve3"]
         office.guests = 1
         office.logins = .change
-        return SiteListAnswer(time: time, sites: [lab, office])
+        return SiteListAnswer(index: 42, time: time, sites: [lab, office])
     }
 
     private func setSite(_ request: SiteSetRequest) -> SiteListAnswer {

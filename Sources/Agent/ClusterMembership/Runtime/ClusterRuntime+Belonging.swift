@@ -116,7 +116,7 @@ extension ClusterRuntime {
         guard let state = try? ReplicatedState(snapshot: file.octets), state.cluster == cluster
         else {
             logger.warning(
-                "\(ClusterSwitch.departureName) is not for this cluster, and is left alone")
+                "departure.state is not for this cluster")
             return []
         }
         let commands = state.restoringCommands(as: .random(in: 1 ... .max))

@@ -19,7 +19,9 @@ struct ProviderAddition {
                     + "read nor change",
                 remedy: "change it and the settings by hand, or move the secret to a file")
         }
-        var files = try request.files(session, isKeyFree: before.isKeyFree(of: kind.name))
+        let site = try? await session.client.answer(to: SiteAPI.list()).own?.name
+        var files = try request.files(
+            session, isKeyFree: before.isKeyFree(of: kind.name), site: site)
         let forecast = try settleZones(in: &files)
         if let obstacle = forecast.obstacle {
             let isSetUp =

@@ -45,13 +45,14 @@ package struct ProviderRequest {
     /// The files with all that was asked for.
     ///
     /// - Parameter isKeyFree: whether the present TSIG key may go when another takes its place.
-    func files(_ session: ProviderSession, isKeyFree: Bool) throws -> ProviderFiles {
+    /// - Parameter site: this site's name; `nil` while it is the only one.
+    func files(_ session: ProviderSession, isKeyFree: Bool, site: String?) throws -> ProviderFiles {
         let present = try ProviderFiles(of: kind.name, on: session.host)
         var files = present
         try set(kind.addressKey, to: try address ?? askForAddress(files, session), in: &files)
         if kind.addressKey == "url" { try settleScheme(in: &files) }
         if let key = kind.clusterNameKey, !present.hasProvider, session.host.isProxmox {
-            try set(key, to: session.host.clusterName, in: &files)
+            try set(key, to: site ?? session.host.clusterName, in: &files)
         }
         for (key, text) in values { try set(key, to: text, in: &files) }
         try files.list(addedZones)

@@ -49,7 +49,7 @@ package struct SiteProcedure {
             let answer = try await client.answer(to: SiteAPI.join(request))
             guard try await switchCluster(answer.switch, service) else { return }
             try session.say([
-                "\(answer.site) has joined \(answer.home). pipamctl site list shows both."
+                "\(answer.site) has joined \(answer.home). pipamctl site list shows all sites."
             ])
             try await conclude(forwarding: preview.newZones, recipe)
         }

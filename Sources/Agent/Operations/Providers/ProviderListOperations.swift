@@ -35,7 +35,8 @@ struct ProviderListOperations: Sendable {
         async let own = Part(
             node: peers.nodeName, isLeader: store.lead.isOurs, providers: ownPart(query).providers)
         let others = await otherMembers().concurrentMap { await part(of: $0, query) }
-        let parts = await [own].filter { _ in !peers.isWitness } + others
+        let isAtHome = await store.read(\.sites.home) == store.site
+        let parts = await [own].filter { _ in isAtHome && !peers.isWitness } + others
         let statuses = await survey.overview().providers
         let (addresses, isPaused) = await store.read {
             ($0.settings.providerAddresses, $0.isPublishingPaused)
@@ -115,9 +116,10 @@ struct ProviderListOperations: Sendable {
 
     // MARK: The others
 
+    /// Only home's members can lead, and so write to providers.
     private func otherMembers() async -> [Member] {
         let own = peers.cluster?.identity.node
-        return await store.read(\.memberList).filter {
+        return await store.read { $0.members(at: $0.sites.home) }.filter {
             $0.kind == .full && $0.successor == nil && !$0.isUninstalled && $0.node != own
         }
     }

@@ -111,10 +111,13 @@ package struct SiteAdmissions: Sendable {
     {
         let author = ControlAuthor(
             user: .init(number: 0, name: "root"), host: invitation.site.name,
-            request: "pipamctl site join")
+            request: "sites join")
+        // A bare `undo` of root's must not end a former domain.
+        let helper = ControlAuthor(
+            user: .init(number: 0, name: "pipam"), host: invitation.site.name,
+            request: "former names of \(invitation.site)")
         for (place, command) in plan.commands.enumerated() {
-            // A bare `undo` would take a former domain for the person's last change.
-            let result = await ControlAuthor.$current.withValue(place == 0 ? author : nil) {
+            let result = await ControlAuthor.$current.withValue(place == 0 ? author : helper) {
                 () -> Result<Receipt, ControlError> in
                 do throws(ControlError) { return .success(try await store.submit(command)) } catch {
                     return .failure(error)

@@ -40,7 +40,8 @@ struct SiteOperations: Sendable {
             }
         }
         return SiteListAnswer(
-            time: now, sites: sites, proposedName: sites.isEmpty ? proposedName.name : nil
+            index: await store.read(\.index), time: now, sites: sites,
+            proposedName: sites.isEmpty ? proposedName.name : nil
         )
     }
 

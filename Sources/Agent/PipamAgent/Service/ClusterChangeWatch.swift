@@ -54,9 +54,12 @@ struct ClusterChanged: Error, CustomStringConvertible {
     var isBySite = false
 
     var description: String {
-        (isBySite
-            ? "the hosts of this site go on in the cluster \(cluster)"
-            : "this host has joined a Proxmox cluster whose hosts are in the cluster \(cluster)")
-            + "; it joins them at the next start, after pipam enroll"
+        isBySite
+            ? """
+            this site has changed to the cluster \(cluster); the agent ends, and joins that \
+            when it is started again
+            """
+            : "this host has joined a Proxmox cluster whose hosts are in the cluster \(cluster)"
+                + "; it joins them at the next start, after pipam enroll"
     }
 }

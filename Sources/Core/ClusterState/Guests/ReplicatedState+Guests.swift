@@ -254,6 +254,12 @@ extension ReplicatedState {
         guard let former else { return }
         removeOutdatedSightings(
             of: rules.replay.keepsSightings ? (entry ?? former).guest : former.guest)
+        // What was sent from a MAC address that it has given up now counts for the port's guest.
+        if rules.derivesAffectedOnly, let entry,
+            entry.guest.interfaces.map(\.mac) != former.guest.interfaces.map(\.mac)
+        {
+            removeOutdatedSightings(of: former.guest)
+        }
     }
 
     private mutating func scheduleRecheck(_ id: GuestID) {

@@ -30,9 +30,7 @@ extension Refusal: CustomStringConvertible {
         case .excluded(let address, nil): "\(address) is never given out"
         case .excluded(let address, let use?): "\(address), \(use), is never given out"
         case .outsideRange(let address): "\(address) is outside the range"
-        case .subnetFull(.sharedPool(let pool)):
-            "another pipam gives out addresses of \(pool) too, and this one has no range there"
-        case .subnetFull(let subject): "no address of \(subject) is free"
+        case .subnetFull(let subject): subject.shortage
         case .unknownSubnet(let pool): "\(pool) is not one of the subnets in the settings"
         case .noClaim(let subject): "\(subject) holds no address there"
         case .otherGrant(let index): "the claim was granted by command \(index)"
@@ -218,5 +216,13 @@ extension Refusal.Flaw: CustomStringConvertible {
         case .setQuota: "a key can have \(UpdateKey.setLimit) record sets"
         case .dataQuota: "a key can have \(UpdateKey.dataLimitOctets) bytes of data"
         }
+    }
+}
+
+extension Refusal.Subject {
+    /// Why no address is given out there.
+    fileprivate var shortage: String {
+        guard case .sharedPool = self else { return "no address of \(self) is free" }
+        return "another pipam gives out addresses of \(self) too, and this one has no range there"
     }
 }

@@ -1,5 +1,7 @@
 /// The answer of `GET /v1/sites`.
 package struct SiteListAnswer: Codable, Hashable, Sendable {
+    /// The log index of the state that this answer describes.
+    package let index: LogIndex
     /// The time of the answer, in seconds since 1970.
     package let time: UInt64
     /// The sites, sorted by name; empty while this installation is the only one.
@@ -7,7 +9,8 @@ package struct SiteListAnswer: Codable, Hashable, Sendable {
     /// The name that this installation gets by default when it invites the first site.
     package let proposedName: String?
 
-    package init(time: UInt64, sites: [ListedSite], proposedName: String? = nil) {
+    package init(index: UInt64, time: UInt64, sites: [ListedSite], proposedName: String? = nil) {
+        self.index = index
         self.time = time
         self.sites = sites
         self.proposedName = proposedName
@@ -30,7 +33,7 @@ package struct ListedSite: Codable, Hashable, Sendable {
     package var hosts: [String] = []
     /// The number of its guests.
     package var guests = 0
-    package var logins = SiteLogins.nothing
+    package var logins: SiteLogins = .nothing
     /// Since when none of its hosts has answered, in seconds since 1970; missing while one does.
     package var silentSince: UInt64?
 

@@ -108,6 +108,8 @@
  * @typedef {{ansible_host: string, pipam_vmid: number, pipam_type: string, pipam_node: string,
  *   pipam_site?: string, pipam_status: string}} InventoryVariables
  * @typedef {{type: string, data: string, is_first: boolean}} KeepingRecord
+ * @typedef {{name: string, is_home: boolean, is_own: boolean, hosts: string[], guests: number,
+ *   logins: string, silent_since?: number}} ListedSite
  * @typedef {{first_index: number, last_index: number, size_octets: number}} LogSize
  * @typedef {{code: string, title: string, subjects: string[]}} MutedCode
  * @typedef {{endpoints: string[], zones: number, problem?: string, remedy?: string,
@@ -181,6 +183,8 @@
  *   networks: NetworkSummary[], records: FoundRecord[], hosts?: HostSummary[], order?: string[],
  *   guest_count: number, is_cut: boolean}} SearchAnswer
  * @typedef {{text: string, command?: string[], is_unbroken?: boolean}} SentencePart
+ * @typedef {{index: number, time: number, sites: ListedSite[],
+ *   proposed_name?: string}} SiteListAnswer
  * @typedef {{index: number, size_octets: number, taken_at?: number}} SnapshotSize
  * @typedef {{name: string, state: string, last_success_at?: number, problem?: string,
  *   remedy?: string}} Source

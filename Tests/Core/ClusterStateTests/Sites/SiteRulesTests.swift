@@ -137,7 +137,8 @@ import Zones
         let rules = try Self.rules { $0.trustedPools = ["infra"] }
         var sites = try TwoSites(rules: rules)
         sites.cluster.settings.naming.usesHostNames = true
-        #expect(try sites.apply(.configure(sites.cluster.settings), by: .office) == .done)
+        try sites.apply(.configure(sites.cluster.settings), by: .office)
+        #expect(sites.state.settings.naming.usesHostNames)
         #expect(sites.state.settings.naming.sites == [TwoSites.Site.lab.id: rules])
     }
 

@@ -87,7 +87,7 @@ class Estate:
         for key in own:
             del self.claims[site.name, key]
             site.host.ctl("address", "release", "lan", "--key", key)
-        site.host.ctl("network", "remove", "lan", "--yes")
+        site.host.ctl("network", "remove", "lan")
 
     # What has to hold
 

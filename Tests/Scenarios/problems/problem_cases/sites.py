@@ -43,6 +43,7 @@ def recover_during_an_outage(lab: Lab, removes_home: bool):
     lab.see("home_unreachable", on=[shop.host])
     shop.host.type(RECOVER)
     if removes_home:
+        becomes("shop leads", shop.host.role, "leader")
         shop.host.type("pipamctl site remove office")
     lab.network.heal()
     problem = lab.see("two_homes", on=[lab.leader] if removes_home else [shop.host, lab.leader])
