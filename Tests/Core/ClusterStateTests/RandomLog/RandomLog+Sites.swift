@@ -7,6 +7,10 @@ extension RandomLog {
     /// A log that goes on with many reports from several sites.
     static func withSites(seed: UInt64) throws -> RandomLog {
         let log = try RandomLog(seed: seed, levels: Level.v090...Level.v090)
+        // No site is added while settings wait.
+        if let pending = log.state.pendingSettings {
+            try log.submit(.settleSettings(version: pending.version, isApproved: false))
+        }
         try log.add(.members(.addSite))
         for kind in EntryKind.Sightings.allCases.flatMap({ [$0, .guests, $0] }) {
             try log.add(.sightings(kind))
