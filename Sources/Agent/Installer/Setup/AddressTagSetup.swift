@@ -107,6 +107,8 @@ struct AddressTagSetup {
     private func changes() async -> [Change]? {
         var query = GuestQuery()
         query.showsAddressTags = isOn
+        // The setting counts for this site's guests alone.
+        query.filter.site = try? await client.answer(to: SiteAPI.list()).own?.name
         let guests = try? await client.answer(to: GuestAPI.list(query)).guests
         return guests?.filter { !$0.isGone }.compactMap(change)
     }

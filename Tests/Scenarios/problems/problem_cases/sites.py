@@ -1,8 +1,14 @@
 """Several Proxmox installations that are one pipam."""
 
+import socket
+
+import guest_frames
+import host_lab
 from problem_lab import DOMAIN, NETWORK, UNITS, Lab, case
 from rig.waiting import becomes, wait
 from site_lab import Installation
+
+from problem_cases.hearing import open_tap
 
 RECOVER = "pipamctl cluster recover --yes-i-lost-the-majority"
 
@@ -80,3 +86,25 @@ def one_prefix_stands_for_two_networks(lab: Lab) -> None:
     found = [lab.leader.ctl(*claim, "a"), lab.leader.ctl(*claim, "b"), shop.host.ctl(*claim, "c")]
     found.append(lab.leader.ctl(*claim, "d", "--site", "shop"))
     assert "".join(found).split() == ["10.0.5.2", "10.0.5.3", "10.0.5.4", "10.0.5.5"], found
+
+
+@case(hosts=1, bare=True, slow=True)
+def a_site_listens_and_tags_by_its_own_settings(lab: Lab) -> None:
+    shop = with_shop(lab)
+    preview = shop.host.run("pipamctl setup --address-tags --dry-run")
+    assert "shop:101 web1:  + ip-10.0.5.2" in preview and "office:" not in preview, preview
+    shop.configure({"listening": {"enabled": True, "devices": True}})
+    shop.add_vm(shop.host, 250, "quiet")
+    tap = open_tap(shop.host, 250)
+    request = guest_frames.arp(host_lab.mac(250 + shop.host.vmid_offset), "10.0.5.250", "10.0.5.9")
+
+    def answer() -> list[str]:
+        tap.send(request)
+        return lab.leader.dns.resolve(f"quiet.{DOMAIN}")
+
+    becomes("a VM without a guest agent", answer, ["10.0.5.250"])
+    frame = guest_frames.arp("02:00:00:00:01:01", "10.77.0.60", "10.77.0.98")
+    with socket.socket(socket.AF_PACKET, socket.SOCK_RAW) as wire:
+        wire.bind(("br0", 0))
+        devices = ("address", "list", "--kind", "device")
+        wait("a device", lambda: wire.send(frame) and "10.77.0.60" in lab.leader.ctl(*devices))
