@@ -56,7 +56,8 @@ import Testing
         try await rig.run()
         rig.guests[labs] = nil
         rig.sites.removeLast()
-        #expect(Set(try await rig.run().map(\.action)) == [.release])
+        // The change takes the mark off the site's cluster.
+        #expect(Set(try await rig.run().map(\.action)) == [.change, .release])
         #expect(try await rig.isInStep())
         let machine = try #require(try await labsMachines().first?["id"]?.integer)
         #expect(try await rig.isReleased(.machine, machine))

@@ -101,6 +101,7 @@ extension ZoneSet {
                 placeholders[apex, default: []].insert(name)
             } else {
                 placeholders[apex]?.remove(name)
+                if placeholders[apex]?.isEmpty == true { placeholders[apex] = nil }
             }
             guard isNeeded != isThere else { continue }
             let set = RecordSet(

@@ -38,6 +38,8 @@ class Estate:
         lab.proxmox.configure({"network": {"lan": LAN}})
         for other in self.others:
             other.start()
+        # Without its range, home would give out the addresses of the others' guests.
+        wait("the network lan", lambda: lab.leader.ctl("network", "show", "lan"))
         if lab.old:
             self.upgrade()
 
