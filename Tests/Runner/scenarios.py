@@ -11,7 +11,7 @@ from expectations import (
     says,
     taken_and_refused,
 )
-from parts import IS_SHIPPED, LONG, PLAIN, PROGRAMS, QUICK, ROOT, SERVERS, SYSTEM, Scenario
+from parts import IS_SHIPPED, LONG, PLAIN, PROGRAMS, QUICK, ROOT, SERVERS, Scenario
 
 PYTHON = str(SERVERS / "bin/python")
 # The namespaces end with the script, so that the machine itself is not touched.
@@ -107,7 +107,7 @@ SCENARIOS = [
             f"mutated_inputs-{kind}",
             f"--programs {FOLDER} --only {kind}",
             expect=taken_and_refused(kind),
-            tiers=SYSTEM if kind == "guests" else LONG,
+            tiers=LONG,
             seconds=60,
             computes=True,
         )
@@ -182,7 +182,7 @@ SCENARIOS = [
     # page
     script("page_access"),
     script("page_browser", seconds=60, computes=True),
-    script("page_fields", seconds=120, computes=True),
+    script("page_fields", tiers=LONG, seconds=120, computes=True),
     script("page_jobs", seconds=50, computes=True),
     script("page_modules"),
     script("page_problems"),
