@@ -8,12 +8,13 @@ from problem_lab import DOMAIN, NETWORK, SETUP, UNITS, Lab
 from problem_proxmox import Proxmox
 from rig.barrier import settled
 from rig.errors import NotYet
-from rig.waiting import has_become, wait
+from rig.waiting import becomes, has_become, wait
 from site_lab import HOME, Installation
 
 from owner.site import enlarge_disk
 
 LAN = {"prefix": NETWORK, "ranges": ["10.0.5.130-10.0.5.250"]}
+SITES_LEVEL = 9
 
 
 class Estate:
@@ -65,6 +66,8 @@ class Estate:
         for host in self.chance.sample(self.lab.machines, len(self.lab.machines)):
             host.install(self.lab.programs)
             host.run(f"systemctl restart {UNITS}")
+        for host in self.lab.machines:
+            becomes(f"{host} has the new level", lambda host=host: can_have_sites(host))
 
     def add_guests(self, sites: list[Proxmox]) -> None:
         """Gives each of them a guest with the same VMID and name."""
@@ -155,3 +158,7 @@ def is_well(host: Host) -> bool:
         raise NotYet([(error["message"], error["remedy"]) for error in errors])
     members = host.get("/v1/cluster/members")["members"]
     return has_become({member["state"] for member in members} - {"leader", "up"}, set())
+
+
+def can_have_sites(host: Host) -> bool:
+    return host.get("/v1/cluster")["level"] >= SITES_LEVEL
