@@ -7,6 +7,8 @@ import TerminalText
 package struct SiteProcedure {
     /// How long a restarted agent may take to be a member of its new cluster.
     private static let timeout = Duration.seconds(60)
+    /// How long this host may take to learn of a removal whose answer was lost.
+    private static let removalTimeout = Duration.seconds(5)
 
     private let session: SessionOptions
     private var client: ControlClient { ControlClient(socketPath: session.socket) }
@@ -100,19 +102,31 @@ package struct SiteProcedure {
                 throw ControlError.conflict(
                     "this host is at the site \(site)", remedy: "run pipamctl site leave")
             }
-            try session.say(
-                try await client.answer(to: SiteAPI.remove(.init(site: site, dryRun: true)))
-                    .previewLines)
+            var answer = try await client.answer(
+                to: SiteAPI.remove(.init(site: site, dryRun: true)))
+            try session.say(answer.previewLines)
             try session.confirm(isSure: false)
-            let answer = try await client.answer(to: SiteAPI.remove(.init(site: site)))
-            try session.say(
-                [
-                    """
-                    \(answer.site) is removed. If its hosts still run, run there: pipamctl site \
-                    leave
-                    """
-                ] + answer.adviceLines)
+            do {
+                answer = try await client.answer(to: SiteAPI.remove(.init(site: site)))
+            } catch {
+                // Members connect anew when the sites change, which may cut off the answer.
+                guard await isGone(answer.site) else { throw error }
+            }
+            let done =
+                "\(answer.site) is removed. If its hosts still run, run there: pipamctl site leave"
+            try session.say([done] + answer.adviceLines)
         }
+    }
+
+    /// Whether the list of sites comes to lack one.
+    private func isGone(_ site: String) async -> Bool {
+        let deadline = ContinuousClock.now + Self.removalTimeout
+        while ContinuousClock.now < deadline {
+            let list = try? await client.answer(to: SiteAPI.list())
+            if list?.sites.contains(where: { $0.name == site }) == false { return true }
+            try? await Task.sleep(for: .milliseconds(200))
+        }
+        return false
     }
 
     private var questions: SetupQuestions { SetupQuestions(given: .init(), isAsked: true) }
