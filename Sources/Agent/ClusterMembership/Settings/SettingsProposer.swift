@@ -206,11 +206,11 @@ package final class SettingsProposer: Sendable {
     /// Proposes the file's settings if that is due, and records whether they are left aside.
     private func proposeIfDue() async throws {
         var reason: String?
-        let unused = await unusedAtSite()
+        stateStore.failures.set(await unusedAtSite(), of: .usingSiteSettings)
         defer {
             let path = loaded.sharedPath ?? path
             stateStore.failures.set(
-                reason.map { [.settingsNotInForce(path: path, reason: $0)] } ?? unused,
+                reason.map { [.settingsNotInForce(path: path, reason: $0)] } ?? [],
                 of: .proposingSettings)
         }
         try await proposeSiteRules()

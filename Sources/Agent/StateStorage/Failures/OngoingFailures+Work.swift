@@ -8,7 +8,7 @@ extension OngoingFailures {
         case writingHistory, writingSnapshots, keepingRoster, keepingSettings, keepingMailLedger
         case keepingTagLedger
         case usingSettings, usingConfiguration, usingCredentials, awaitingRestart, sendingMail
-        case sendingDnstap, acceptingConnections, renewingCertificate
+        case sendingDnstap, acceptingConnections, renewingCertificate, usingSiteSettings
 
         /// Something without which work is bound to fail.
         package enum Need: Hashable, Sendable {
@@ -32,7 +32,8 @@ extension OngoingFailures {
                 .keepingMailLedger, .keepingTagLedger:
                 .disk
             case .usingSettings, .usingConfiguration, .usingCredentials, .awaitingRestart,
-                .sendingMail, .sendingDnstap, .acceptingConnections, .renewingCertificate:
+                .sendingMail, .sendingDnstap, .acceptingConnections, .renewingCertificate,
+                .usingSiteSettings:
                 nil
             }
         }
