@@ -166,8 +166,12 @@ package struct SiteProcedure {
         guard !zones.isEmpty else { return }
         try session.say(
             ["Your resolvers have to forward these zones to pipam, if they do not yet:"]
-                + zones.map { "  \($0)" }
-                + ["For the lines that do so: pipamctl resolver"])
+                + zones.map { "  \($0)" })
+        let named = session.isAsked ? try questions.resolver(found: nil) : nil
+        guard let asked = named.flatMap(ResolverKind.init) else {
+            return try session.say(["For the lines that do so: pipamctl resolver"])
+        }
+        try await ResolverRecipes.show(asked, client)
     }
 }
 

@@ -108,3 +108,19 @@ def a_site_listens_and_tags_by_its_own_settings(lab: Lab) -> None:
         wire.bind(("br0", 0))
         devices = ("address", "list", "--kind", "device")
         wait("a device", lambda: wire.send(frame) and "10.77.0.60" in lab.leader.ctl(*devices))
+
+
+@case("settings_not_in_force", hosts=1, bare=True, slow=True)
+def a_network_in_a_sites_own_file_is_taken_out(lab: Lab) -> None:
+    lab.start()
+    lab.set_up()
+    shop = Installation(lab, "shop")
+    shop.start()
+    token = shop.invitation(lab.leader)
+    said = shop.host.type("pipamctl site join -", {"Your resolver": "unbound"}, paste=token)
+    assert f'name: "{DOMAIN}"' in said, said
+    shop.configure({"network": {"lan": {"prefix": "10.0.8.0/24"}}})
+    problem = lab.see("settings_not_in_force", on=[shop.host], words="the network lan")
+    problem.says("take it out")
+    shop.configure({"network": None})
+    problem.ends()
