@@ -63,8 +63,8 @@ def mac(vmid, number=0):
 class Watcher:
     """Asks for names over and over, and keeps the answers that were not allowed."""
 
-    def __init__(self, servers, pause=0.001):
-        self.servers, self.pause = servers, pause
+    def __init__(self, servers, pause=0.001, port=PORT):
+        self.servers, self.pause, self.port = servers, pause, port
         # By name, the answers that are right at the moment.
         self.allowed = {}
         self.wrong = []
@@ -81,7 +81,7 @@ class Watcher:
                 before = self.allowed[name]
                 # On a busy machine an answer may be late; one that never comes is wrong.
                 try:
-                    answer = NameServer(server, PORT).resolve(name)
+                    answer = NameServer(server, self.port).resolve(name)
                 except Exception as error:  # a watcher that dies unseen proves nothing
                     answer = repr(error)
                 # What is allowed may change while the answer is on its way.

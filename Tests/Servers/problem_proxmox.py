@@ -290,6 +290,10 @@ class Proxmox:
             self._forget(vmid)
         self.files.tell()
 
+    def remove_stopped(self, vmid):
+        self._forget(vmid)
+        self.files.tell()
+
     def _forget(self, vmid):
         kind = self.guests.pop(vmid)[1]
         (self.api.cts if kind == 'lxc' else self.api.vms).remove(self.api.guest(vmid))

@@ -21,7 +21,7 @@ HOME = "office"
 class Installation(Proxmox):
     """A lone host, or a Proxmox cluster."""
 
-    def __init__(self, lab: Lab, name: str, count: int = 1):
+    def __init__(self, lab: Lab, name: str, count: int = 1, first: int = 1):
         # The number of its first machine, which no other installation has.
         self.number = len(lab.machines) + 1
         address = f"10.77.0.{200 + self.number}"
@@ -30,7 +30,7 @@ class Installation(Proxmox):
         super().__init__(lab.directory / name, address, name)
         self.is_cluster, self.domain = count > 1, f"{name}.example"
         self.api.nodes.clear()
-        for place in range(1, count + 1):
+        for place in range(first, first + count):
             host = lab.new_host(f"pve{place}", self)
             host.vmid_offset = 1000 * self.number
             host.environment["PROXMOX_API"] = address

@@ -73,6 +73,10 @@ extension ReportedProblem.Action {
         case .approve: self.init(kind: "approve")
         case .reviewPlan: self.init(kind: "review_plan")
         case .forgetMissing: self.init(kind: "forget_missing")
+        case .moveGuest(let from, let to):
+            self.init(kind: "move_guest")
+            guest = from
+            newGuest = to
         case .moveEntry(let from, let to, let domain):
             self.init(kind: "move_entry")
             address = from

@@ -56,7 +56,7 @@ extension Withholding {
         case .notRoutable, .selfAssigned, .tunnel, .skipped, .notAttached, .notPrimary, .notInUse,
             .notReported, .virtualRouter, .hostRoute, .movesAbout, .maturing, .onePerPrefix,
             .noMapping, .template, .ignored, .leftOut, .inTransition, .stopped, .destroyed,
-            .noAddress, .hidden, .otherNICUnmapped, .otherNICBesideOwn, .rewritten,
+            .noAddress, .hidden, .moved, .otherNICUnmapped, .otherNICBesideOwn, .rewritten,
             .unnamedNetwork, .givenUp, .heardInVain, .overridden, .linkDown:
             false
         }

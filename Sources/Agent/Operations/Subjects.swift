@@ -16,6 +16,7 @@ package struct Subjects: Sendable {
     let store: ControlStore
     let parts: PartStatus
     private let host: String
+    private let siteUploads = SiteUploads()
     /// The latest events, for clients that follow them.
     package var events = EventBuffer()
     /// This node's membership in its cluster.
@@ -67,7 +68,7 @@ package struct Subjects: Sendable {
             settings.routes, history.routes, undo.routes, backups.routes, clusterStatus.routes,
             memberList.routes, members.routes, joins.routes, statusRoutes,
             links.routes, muting.routes, notify.routes, resolverEdits.routes, providerList.routes,
-            restores.routes, sites.routes, siteJoins.routes, siteLeaves.routes,
+            restores.routes, sites.routes, siteJoins.routes, siteLeaves.routes, homes.routes,
         ]
         return Router(Array(routes.joined()), events: events, host: peers)
     }
@@ -171,9 +172,14 @@ package struct Subjects: Sendable {
     var members: MemberOperations { .init(store: store, peers: peers, cluster: cluster) }
     var joins: JoinOperations { .init(store: store, peers: peers, cluster: cluster) }
     var sites: SiteOperations { .init(store: store, peers: peers, members: members) }
-    var siteJoins: SiteJoinOperations { .init(store: store, peers: peers, files: files) }
+    var siteJoins: SiteJoinOperations {
+        .init(store: store, peers: peers, files: files, secrets: signing.keys.secrets)
+    }
+    var homes: SiteHomeOperations { .init(store: store, peers: peers, files: files) }
     var siteLeaves: SiteLeaveOperations { .init(store: store, peers: peers, files: files) }
-    package var siteAdmissions: SiteAdmissions { .init(store: store, peers: peers) }
+    package var siteAdmissions: SiteAdmissions {
+        .init(store: store, peers: peers, secrets: signing.keys.secrets, uploads: siteUploads)
+    }
     package var status: StatusReport { .init(survey, backups: backupWatch) }
     package var health: HealthCheck { .init(survey) }
     var links: LinkOperations { .init(webLinks: webLinks) }

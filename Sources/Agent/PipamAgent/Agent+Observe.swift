@@ -65,8 +65,8 @@ extension Agent {
             view: host, configuration: loaded.configuration, proposer: proposer,
             stateStore: stateStore,
             parts: parts, logger: logger)
-        let (markingCluster, interim) = await stateStore.read {
-            ($0.markingCluster ?? id, $0.interimCluster)
+        let (markingCluster, former) = await stateStore.read {
+            ($0.markingCluster ?? id, $0.formerClusters)
         }
         let tags = TagWatch(loaded.configuration, stateStore: stateStore, parts: parts)
         return Activity(
@@ -87,9 +87,9 @@ extension Agent {
             },
             hosts: MemberHostReporter(stateStore: stateStore, logger: logger),
             publishing: try publishingLoops(
-                loaded.configuration, cluster: markingCluster, interim: interim),
+                loaded.configuration, cluster: markingCluster, former: former),
             addressServers: try loaded.configuration.makeAddressServers(
-                cluster: markingCluster, interim: interim, stateStore: stateStore),
+                cluster: markingCluster, former: former, stateStore: stateStore),
             networks: { await stateStore.state.networks.all().map(\.network.pool) },
             markingCluster: markingCluster,
             followSettings: { await files.run { try await adopt($0) } })

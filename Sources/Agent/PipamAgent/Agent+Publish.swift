@@ -80,10 +80,10 @@ extension Agent {
     }
 
     func publishingLoops(
-        _ configuration: Configuration, cluster: ClusterID, interim: ClusterID?
+        _ configuration: Configuration, cluster: ClusterID, former: FormerClusters
     ) throws -> [ReconcilerLoop] {
         let reconcilers = try configuration.makeReconcilers(
-            cluster: cluster, interim: interim, stateStore: stateStore, onReport: recordOutcome)
+            cluster: cluster, former: former, stateStore: stateStore, onReport: recordOutcome)
         return reconcilers.map { reconciler, schedule in
             ReconcilerLoop(
                 reconciler: reconciler, schedule: schedule, signal: Signal(),

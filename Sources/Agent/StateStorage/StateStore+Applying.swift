@@ -140,7 +140,7 @@ extension StateStore: StateMachine {
         listener(
             AppliedChanges(
                 changesMembers: true, isRestored: true,
-                hasFormerCluster: state.formerCluster != nil,
+                hasFormerCluster: !state.formerClusters.isEmpty,
                 ownStarts: state.incarnation(of: submissions.node).map { [$0] } ?? []
             ))
     }

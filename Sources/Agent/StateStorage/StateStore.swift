@@ -35,7 +35,7 @@ package actor StateStore {
     /// What this node's loops keep failing at. It is here since every loop has the store.
     package nonisolated let failures = OngoingFailures()
     /// The storage of `site`.
-    let ownSite: Mutex<SiteID>
+    nonisolated let ownSite: Mutex<SiteID>
     /// Its site as last known, if that is not home. The state does not say so of a node that is no
     /// member yet, or any more.
     private var siteBesideHome: SiteID?

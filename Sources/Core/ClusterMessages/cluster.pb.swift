@@ -1390,6 +1390,14 @@ package nonisolated struct MessageEdit: Sendable {
     set {edit = .resolver(newValue)}
   }
 
+  package var move: MessageGuestMove {
+    get {
+      if case .move(let v)? = edit {return v}
+      return MessageGuestMove()
+    }
+    set {edit = .move(newValue)}
+  }
+
   /// Others that have the names or addresses lose them.
   package var replaces: Bool = false
 
@@ -1404,6 +1412,7 @@ package nonisolated struct MessageEdit: Sendable {
     case forget(MessageReportGone)
     case mute(MessageMutings)
     case resolver(MessageResolverEdit)
+    case move(MessageGuestMove)
 
   }
 
@@ -1578,9 +1587,118 @@ package nonisolated struct MessageOrphanedAliases: Sendable {
 
   package var site: String = String()
 
+  package var remains: MessageOrphanedAliases.Remains {
+    get {_remains ?? MessageOrphanedAliases.Remains()}
+    set {_remains = newValue}
+  }
+  /// Returns true if `remains` has been explicitly set.
+  package var hasRemains: Bool {self._remains != nil}
+  /// Clears the value of `remains`. Subsequent reads from it will return its default value.
+  package mutating func clearRemains() {self._remains = nil}
+
+  package var isMoved: Bool = false
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  /// What a guest that takes its place can get. From level 9 on.
+  package nonisolated struct Remains: Sendable {
+    // SwiftProtobuf.Message conformance is added in an extension below. See the
+    // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+    // methods supported on all messages.
+
+    package var incarnation: String = String()
+
+    package var name: String {
+      get {_name ?? String()}
+      set {_name = newValue}
+    }
+    /// Returns true if `name` has been explicitly set.
+    package var hasName: Bool {self._name != nil}
+    /// Clears the value of `name`. Subsequent reads from it will return its default value.
+    package mutating func clearName() {self._name = nil}
+
+    package var macs: [UInt64] = []
+
+    package var addresses: [MessageScopedAddress] = []
+
+    package var overrides: MessageGuestOverrides {
+      get {_overrides ?? MessageGuestOverrides()}
+      set {_overrides = newValue}
+    }
+    /// Returns true if `overrides` has been explicitly set.
+    package var hasOverrides: Bool {self._overrides != nil}
+    /// Clears the value of `overrides`. Subsequent reads from it will return its default value.
+    package mutating func clearOverrides() {self._overrides = nil}
+
+    package var hiding: String {
+      get {_hiding ?? String()}
+      set {_hiding = newValue}
+    }
+    /// Returns true if `hiding` has been explicitly set.
+    package var hasHiding: Bool {self._hiding != nil}
+    /// Clears the value of `hiding`. Subsequent reads from it will return its default value.
+    package mutating func clearHiding() {self._hiding = nil}
+
+    package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+    package init() {}
+
+    fileprivate var _name: String? = nil
+    fileprivate var _overrides: MessageGuestOverrides? = nil
+    fileprivate var _hiding: String? = nil
+  }
+
+  package init() {}
+
+  fileprivate var _remains: MessageOrphanedAliases.Remains? = nil
+}
+
+/// One guest takes the place of another. From level 9 on.
+package nonisolated struct MessageGuestMove: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var source: MessageGuestKey {
+    get {_source ?? MessageGuestKey()}
+    set {_source = newValue}
+  }
+  /// Returns true if `source` has been explicitly set.
+  package var hasSource: Bool {self._source != nil}
+  /// Clears the value of `source`. Subsequent reads from it will return its default value.
+  package mutating func clearSource() {self._source = nil}
+
+  package var target: MessageGuestKey {
+    get {_target ?? MessageGuestKey()}
+    set {_target = newValue}
+  }
+  /// Returns true if `target` has been explicitly set.
+  package var hasTarget: Bool {self._target != nil}
+  /// Clears the value of `target`. Subsequent reads from it will return its default value.
+  package mutating func clearTarget() {self._target = nil}
+
+  /// When the source ended, if it is one of the destroyed guests that are remembered.
+  package var destroyedAtSeconds: UInt64 {
+    get {_destroyedAtSeconds ?? 0}
+    set {_destroyedAtSeconds = newValue}
+  }
+  /// Returns true if `destroyedAtSeconds` has been explicitly set.
+  package var hasDestroyedAtSeconds: Bool {self._destroyedAtSeconds != nil}
+  /// Clears the value of `destroyedAtSeconds`. Subsequent reads from it will return its default value.
+  package mutating func clearDestroyedAtSeconds() {self._destroyedAtSeconds = nil}
+
+  /// The rest is only in a revision: the addresses whose claims follow.
+  package var claims: [MessageScopedAddress] = []
+
+  package var isUndo: Bool = false
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
+
+  fileprivate var _source: MessageGuestKey? = nil
+  fileprivate var _target: MessageGuestKey? = nil
+  fileprivate var _destroyedAtSeconds: UInt64? = nil
 }
 
 package nonisolated struct MessageResolverEdit: Sendable {
@@ -1980,6 +2098,14 @@ package nonisolated struct MessageRevision: Sendable {
       set {step = .resolver(newValue)}
     }
 
+    package var move: MessageGuestMove {
+      get {
+        if case .move(let v)? = step {return v}
+        return MessageGuestMove()
+      }
+      set {step = .move(newValue)}
+    }
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package nonisolated enum OneOf_Step: Equatable, Sendable {
@@ -1994,6 +2120,7 @@ package nonisolated struct MessageRevision: Sendable {
       case keyed(MessageRevision.Keyed)
       case muting(MessageMuting)
       case resolver(MessageResolverEdit)
+      case move(MessageGuestMove)
 
     }
 
@@ -3869,11 +3996,50 @@ package nonisolated struct MessageAddSite: @unchecked Sendable {
     set {_uniqueStorage()._separatePorts = newValue}
   }
 
+  /// The site's own state, which StageBackup has stored; no parts if it brings none.
+  package var stage: UInt64 {
+    get {_storage._stage}
+    set {_uniqueStorage()._stage = newValue}
+  }
+
+  package var parts: UInt32 {
+    get {_storage._parts}
+    set {_uniqueStorage()._parts = newValue}
+  }
+
+  /// Until when its former names are answered.
+  package var formerNamesEndSeconds: UInt64 {
+    get {_storage._formerNamesEndSeconds}
+    set {_uniqueStorage()._formerNamesEndSeconds = newValue}
+  }
+
+  package var networkNames: [MessageNetworkName] {
+    get {_storage._networkNames}
+    set {_uniqueStorage()._networkNames = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// What a site called a network before it joined.
+package nonisolated struct MessageNetworkName: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var name: String = String()
+
+  package var prefix: String = String()
+
+  package var routingDomain: String = String()
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
 }
 
 /// What a Proxmox installation brings along when it becomes a site.
@@ -3893,10 +4059,6 @@ package nonisolated struct MessageSiteContent: Sendable {
   package var hasRules: Bool {self._rules != nil}
   /// Clears the value of `rules`. Subsequent reads from it will return its default value.
   package mutating func clearRules() {self._rules = nil}
-
-  package var hosts: [MessageHost] = []
-
-  package var guests: [MessageGuestReport] = []
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -3998,6 +4160,11 @@ package nonisolated struct MessageSiteDetails: Sendable {
 
   package var routingDomain: String = String()
 
+  /// The ids in its marks at providers from before it joined.
+  package var formerClusters: [MessageFound] = []
+
+  package var networkNames: [MessageNetworkName] = []
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
@@ -4056,6 +4223,14 @@ package nonisolated struct MessageChangeSite: Sendable {
     set {change = .closedUntilSeconds(newValue)}
   }
 
+  package var makeHome: Bool {
+    get {
+      if case .makeHome(let v)? = change {return v}
+      return false
+    }
+    set {change = .makeHome(newValue)}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package nonisolated enum OneOf_Change: Equatable, Sendable {
@@ -4064,6 +4239,7 @@ package nonisolated struct MessageChangeSite: Sendable {
     case logins(UInt32)
     case attendance(MessageSiteAttendance)
     case closedUntilSeconds(UInt64)
+    case makeHome(Bool)
 
   }
 
@@ -7642,11 +7818,40 @@ package nonisolated struct MessageSnapshotHeader: @unchecked Sendable {
     set {_uniqueStorage()._closedUntilSeconds = newValue}
   }
 
+  package var removedClusters: [MessageRemovedCluster] {
+    get {_storage._removedClusters}
+    set {_uniqueStorage()._removedClusters = newValue}
+  }
+
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
   package init() {}
 
   fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// The id that a site had in its marks at providers before it joined. The site was removed since.
+package nonisolated struct MessageRemovedCluster: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  package var cluster: MessageFound {
+    get {_cluster ?? MessageFound()}
+    set {_cluster = newValue}
+  }
+  /// Returns true if `cluster` has been explicitly set.
+  package var hasCluster: Bool {self._cluster != nil}
+  /// Clears the value of `cluster`. Subsequent reads from it will return its default value.
+  package mutating func clearCluster() {self._cluster = nil}
+
+  package var site: String = String()
+
+  package var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  package init() {}
+
+  fileprivate var _cluster: MessageFound? = nil
 }
 
 /// When a key for dynamic updates was removed.
@@ -7791,6 +7996,46 @@ package nonisolated struct MessageGuestEntry: @unchecked Sendable {
     get {_storage._yieldedNames}
     set {_uniqueStorage()._yieldedNames = newValue}
   }
+
+  /// The names of a stopped guest at another site that it has as its copy, sorted.
+  package var borrowedNames: [String] {
+    get {_storage._borrowedNames}
+    set {_uniqueStorage()._borrowedNames = newValue}
+  }
+
+  /// The guest that has taken its place.
+  package var movedTo: MessageGuestKey {
+    get {_storage._movedTo ?? MessageGuestKey()}
+    set {_uniqueStorage()._movedTo = newValue}
+  }
+  /// Returns true if `movedTo` has been explicitly set.
+  package var hasMovedTo: Bool {_storage._movedTo != nil}
+  /// Clears the value of `movedTo`. Subsequent reads from it will return its default value.
+  package mutating func clearMovedTo() {_uniqueStorage()._movedTo = nil}
+
+  /// Until when a lock for migration shows that it comes from elsewhere.
+  package var newUntilSeconds: UInt64 {
+    get {_storage._newUntilSeconds ?? 0}
+    set {_uniqueStorage()._newUntilSeconds = newValue}
+  }
+  /// Returns true if `newUntilSeconds` has been explicitly set.
+  package var hasNewUntilSeconds: Bool {_storage._newUntilSeconds != nil}
+  /// Clears the value of `newUntilSeconds`. Subsequent reads from it will return its default value.
+  package mutating func clearNewUntilSeconds() {_uniqueStorage()._newUntilSeconds = nil}
+
+  package var isArriving: Bool {
+    get {_storage._isArriving}
+    set {_uniqueStorage()._isArriving = newValue}
+  }
+
+  package var arrivesFrom: MessageGuestKey {
+    get {_storage._arrivesFrom ?? MessageGuestKey()}
+    set {_uniqueStorage()._arrivesFrom = newValue}
+  }
+  /// Returns true if `arrivesFrom` has been explicitly set.
+  package var hasArrivesFrom: Bool {_storage._arrivesFrom != nil}
+  /// Clears the value of `arrivesFrom`. Subsequent reads from it will return its default value.
+  package mutating func clearArrivesFrom() {_uniqueStorage()._arrivesFrom = nil}
 
   package var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -8297,11 +8542,22 @@ package nonisolated struct MessageGuestLedger: Sendable {
     /// The index of the last command that made it owed.
     package var index: UInt64 = 0
 
+    /// The guest whose objects it is to get. From level 9 on.
+    package var predecessor: MessageGuestKey {
+      get {_predecessor ?? MessageGuestKey()}
+      set {_predecessor = newValue}
+    }
+    /// Returns true if `predecessor` has been explicitly set.
+    package var hasPredecessor: Bool {self._predecessor != nil}
+    /// Clears the value of `predecessor`. Subsequent reads from it will return its default value.
+    package mutating func clearPredecessor() {self._predecessor = nil}
+
     package var unknownFields = SwiftProtobuf.UnknownStorage()
 
     package init() {}
 
     fileprivate var _guest: MessageGuestKey? = nil
+    fileprivate var _predecessor: MessageGuestKey? = nil
   }
 
   package init() {}
@@ -10463,7 +10719,7 @@ nonisolated extension MessageOwnEntries: SwiftProtobuf.Message, SwiftProtobuf._M
 
 nonisolated extension MessageEdit: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".Edit"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}entries\0\u{1}undo\0\u{1}forget\0\u{1}replaces\0\u{2}\u{f}mute\0\u{2}\u{a}resolver\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}entries\0\u{1}undo\0\u{1}forget\0\u{1}replaces\0\u{2}\u{f}mute\0\u{2}\u{a}resolver\0\u{2}f\u{d}move\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -10545,6 +10801,19 @@ nonisolated extension MessageEdit: SwiftProtobuf.Message, SwiftProtobuf._Message
           self.edit = .resolver(v)
         }
       }()
+      case 900: try {
+        var v: MessageGuestMove?
+        var hadOneofValue = false
+        if let current = self.edit {
+          hadOneofValue = true
+          if case .move(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.edit = .move(v)
+        }
+      }()
       default: break
       }
     }
@@ -10585,6 +10854,10 @@ nonisolated extension MessageEdit: SwiftProtobuf.Message, SwiftProtobuf._Message
     case .resolver?: try {
       guard case .resolver(let v)? = self.edit else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 30)
+    }()
+    case .move?: try {
+      guard case .move(let v)? = self.edit else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 900)
     }()
     default: break
     }
@@ -10838,7 +11111,7 @@ nonisolated extension MessageWatchedResolver: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageOrphanedAliases: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".OrphanedAliases"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vmid\0\u{1}names\0\u{1}aliases\0\u{3}gone_at_seconds\0\u{2}@\u{e}site\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}vmid\0\u{1}names\0\u{1}aliases\0\u{3}gone_at_seconds\0\u{2}@\u{e}site\0\u{1}remains\0\u{3}is_moved\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -10851,12 +11124,18 @@ nonisolated extension MessageOrphanedAliases: SwiftProtobuf.Message, SwiftProtob
       case 3: try { try decoder.decodeRepeatedStringField(value: &self.aliases) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.goneAtSeconds) }()
       case 900: try { try decoder.decodeSingularStringField(value: &self.site) }()
+      case 901: try { try decoder.decodeSingularMessageField(value: &self._remains) }()
+      case 902: try { try decoder.decodeSingularBoolField(value: &self.isMoved) }()
       default: break
       }
     }
   }
 
   package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
     if self.vmid != 0 {
       try visitor.visitSingularUInt32Field(value: self.vmid, fieldNumber: 1)
     }
@@ -10872,6 +11151,12 @@ nonisolated extension MessageOrphanedAliases: SwiftProtobuf.Message, SwiftProtob
     if !self.site.isEmpty {
       try visitor.visitSingularStringField(value: self.site, fieldNumber: 900)
     }
+    try { if let v = self._remains {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 901)
+    } }()
+    if self.isMoved != false {
+      try visitor.visitSingularBoolField(value: self.isMoved, fieldNumber: 902)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -10881,6 +11166,121 @@ nonisolated extension MessageOrphanedAliases: SwiftProtobuf.Message, SwiftProtob
     if lhs.aliases != rhs.aliases {return false}
     if lhs.goneAtSeconds != rhs.goneAtSeconds {return false}
     if lhs.site != rhs.site {return false}
+    if lhs._remains != rhs._remains {return false}
+    if lhs.isMoved != rhs.isMoved {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageOrphanedAliases.Remains: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = MessageOrphanedAliases.protoMessageName + ".Remains"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}incarnation\0\u{1}name\0\u{1}macs\0\u{1}addresses\0\u{1}overrides\0\u{1}hiding\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.incarnation) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self._name) }()
+      case 3: try { try decoder.decodeRepeatedUInt64Field(value: &self.macs) }()
+      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.addresses) }()
+      case 5: try { try decoder.decodeSingularMessageField(value: &self._overrides) }()
+      case 6: try { try decoder.decodeSingularStringField(value: &self._hiding) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.incarnation.isEmpty {
+      try visitor.visitSingularStringField(value: self.incarnation, fieldNumber: 1)
+    }
+    try { if let v = self._name {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 2)
+    } }()
+    if !self.macs.isEmpty {
+      try visitor.visitPackedUInt64Field(value: self.macs, fieldNumber: 3)
+    }
+    if !self.addresses.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.addresses, fieldNumber: 4)
+    }
+    try { if let v = self._overrides {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    } }()
+    try { if let v = self._hiding {
+      try visitor.visitSingularStringField(value: v, fieldNumber: 6)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageOrphanedAliases.Remains, rhs: MessageOrphanedAliases.Remains) -> Bool {
+    if lhs.incarnation != rhs.incarnation {return false}
+    if lhs._name != rhs._name {return false}
+    if lhs.macs != rhs.macs {return false}
+    if lhs.addresses != rhs.addresses {return false}
+    if lhs._overrides != rhs._overrides {return false}
+    if lhs._hiding != rhs._hiding {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageGuestMove: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".GuestMove"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}source\0\u{1}target\0\u{3}destroyed_at_seconds\0\u{1}claims\0\u{3}is_undo\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._source) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._target) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self._destroyedAtSeconds) }()
+      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.claims) }()
+      case 5: try { try decoder.decodeSingularBoolField(value: &self.isUndo) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._source {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    try { if let v = self._target {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try { if let v = self._destroyedAtSeconds {
+      try visitor.visitSingularUInt64Field(value: v, fieldNumber: 3)
+    } }()
+    if !self.claims.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.claims, fieldNumber: 4)
+    }
+    if self.isUndo != false {
+      try visitor.visitSingularBoolField(value: self.isUndo, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageGuestMove, rhs: MessageGuestMove) -> Bool {
+    if lhs._source != rhs._source {return false}
+    if lhs._target != rhs._target {return false}
+    if lhs._destroyedAtSeconds != rhs._destroyedAtSeconds {return false}
+    if lhs.claims != rhs.claims {return false}
+    if lhs.isUndo != rhs.isUndo {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -11349,7 +11749,7 @@ nonisolated extension MessageRevision.Hiding: SwiftProtobuf.Message, SwiftProtob
 
 nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageRevision.protoMessageName + ".Step"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}entry\0\u{1}overrides\0\u{1}hiding\0\u{1}network\0\u{1}zone\0\u{1}rights\0\u{1}keyed\0\u{2}\u{c}muting\0\u{2}\u{a}resolver\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}record\0\u{1}entry\0\u{1}overrides\0\u{1}hiding\0\u{1}network\0\u{1}zone\0\u{1}rights\0\u{1}keyed\0\u{2}\u{c}muting\0\u{2}\u{a}resolver\0\u{2}f\u{d}move\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -11482,6 +11882,19 @@ nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf
           self.step = .resolver(v)
         }
       }()
+      case 900: try {
+        var v: MessageGuestMove?
+        var hadOneofValue = false
+        if let current = self.step {
+          hadOneofValue = true
+          if case .move(let m) = current {v = m}
+        }
+        try decoder.decodeSingularMessageField(value: &v)
+        if let v = v {
+          if hadOneofValue {try decoder.handleConflictingOneOf()}
+          self.step = .move(v)
+        }
+      }()
       default: break
       }
     }
@@ -11532,6 +11945,10 @@ nonisolated extension MessageRevision.Step: SwiftProtobuf.Message, SwiftProtobuf
     case .resolver?: try {
       guard case .resolver(let v)? = self.step else { preconditionFailure() }
       try visitor.visitSingularMessageField(value: v, fieldNumber: 30)
+    }()
+    case .move?: try {
+      guard case .move(let v)? = self.step else { preconditionFailure() }
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 900)
     }()
     case nil: break
     }
@@ -14697,7 +15114,7 @@ nonisolated extension MessageAllowReplacement: SwiftProtobuf.Message, SwiftProto
 
 nonisolated extension MessageAddSite: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".AddSite"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}site\0\u{1}home\0\u{3}home_authorities\0\u{1}content\0\u{1}networks\0\u{3}separate_ports\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}site\0\u{1}home\0\u{3}home_authorities\0\u{1}content\0\u{1}networks\0\u{3}separate_ports\0\u{1}stage\0\u{1}parts\0\u{3}former_names_end_seconds\0\u{3}network_names\0")
 
   fileprivate class _StorageClass {
     var _site: String = String()
@@ -14706,6 +15123,10 @@ nonisolated extension MessageAddSite: SwiftProtobuf.Message, SwiftProtobuf._Mess
     var _content: MessageSiteContent? = nil
     var _networks: [MessageChangeNetwork] = []
     var _separatePorts: [String] = []
+    var _stage: UInt64 = 0
+    var _parts: UInt32 = 0
+    var _formerNamesEndSeconds: UInt64 = 0
+    var _networkNames: [MessageNetworkName] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -14722,6 +15143,10 @@ nonisolated extension MessageAddSite: SwiftProtobuf.Message, SwiftProtobuf._Mess
       _content = source._content
       _networks = source._networks
       _separatePorts = source._separatePorts
+      _stage = source._stage
+      _parts = source._parts
+      _formerNamesEndSeconds = source._formerNamesEndSeconds
+      _networkNames = source._networkNames
     }
   }
 
@@ -14746,6 +15171,10 @@ nonisolated extension MessageAddSite: SwiftProtobuf.Message, SwiftProtobuf._Mess
         case 4: try { try decoder.decodeSingularMessageField(value: &_storage._content) }()
         case 5: try { try decoder.decodeRepeatedMessageField(value: &_storage._networks) }()
         case 6: try { try decoder.decodeRepeatedStringField(value: &_storage._separatePorts) }()
+        case 7: try { try decoder.decodeSingularUInt64Field(value: &_storage._stage) }()
+        case 8: try { try decoder.decodeSingularUInt32Field(value: &_storage._parts) }()
+        case 9: try { try decoder.decodeSingularUInt64Field(value: &_storage._formerNamesEndSeconds) }()
+        case 10: try { try decoder.decodeRepeatedMessageField(value: &_storage._networkNames) }()
         default: break
         }
       }
@@ -14776,6 +15205,18 @@ nonisolated extension MessageAddSite: SwiftProtobuf.Message, SwiftProtobuf._Mess
       if !_storage._separatePorts.isEmpty {
         try visitor.visitRepeatedStringField(value: _storage._separatePorts, fieldNumber: 6)
       }
+      if _storage._stage != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._stage, fieldNumber: 7)
+      }
+      if _storage._parts != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._parts, fieldNumber: 8)
+      }
+      if _storage._formerNamesEndSeconds != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._formerNamesEndSeconds, fieldNumber: 9)
+      }
+      if !_storage._networkNames.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._networkNames, fieldNumber: 10)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -14791,6 +15232,10 @@ nonisolated extension MessageAddSite: SwiftProtobuf.Message, SwiftProtobuf._Mess
         if _storage._content != rhs_storage._content {return false}
         if _storage._networks != rhs_storage._networks {return false}
         if _storage._separatePorts != rhs_storage._separatePorts {return false}
+        if _storage._stage != rhs_storage._stage {return false}
+        if _storage._parts != rhs_storage._parts {return false}
+        if _storage._formerNamesEndSeconds != rhs_storage._formerNamesEndSeconds {return false}
+        if _storage._networkNames != rhs_storage._networkNames {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -14800,9 +15245,49 @@ nonisolated extension MessageAddSite: SwiftProtobuf.Message, SwiftProtobuf._Mess
   }
 }
 
+nonisolated extension MessageNetworkName: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".NetworkName"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}name\0\u{1}prefix\0\u{3}routing_domain\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.name) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.prefix) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.routingDomain) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.name.isEmpty {
+      try visitor.visitSingularStringField(value: self.name, fieldNumber: 1)
+    }
+    if !self.prefix.isEmpty {
+      try visitor.visitSingularStringField(value: self.prefix, fieldNumber: 2)
+    }
+    if !self.routingDomain.isEmpty {
+      try visitor.visitSingularStringField(value: self.routingDomain, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageNetworkName, rhs: MessageNetworkName) -> Bool {
+    if lhs.name != rhs.name {return false}
+    if lhs.prefix != rhs.prefix {return false}
+    if lhs.routingDomain != rhs.routingDomain {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
 nonisolated extension MessageSiteContent: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SiteContent"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}authorities\0\u{1}rules\0\u{1}hosts\0\u{1}guests\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}authorities\0\u{1}rules\0\u{c}\u{3}\u{1}\u{c}\u{4}\u{1}")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -14812,8 +15297,6 @@ nonisolated extension MessageSiteContent: SwiftProtobuf.Message, SwiftProtobuf._
       switch fieldNumber {
       case 1: try { try decoder.decodeRepeatedStringField(value: &self.authorities) }()
       case 2: try { try decoder.decodeSingularMessageField(value: &self._rules) }()
-      case 3: try { try decoder.decodeRepeatedMessageField(value: &self.hosts) }()
-      case 4: try { try decoder.decodeRepeatedMessageField(value: &self.guests) }()
       default: break
       }
     }
@@ -14830,20 +15313,12 @@ nonisolated extension MessageSiteContent: SwiftProtobuf.Message, SwiftProtobuf._
     try { if let v = self._rules {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
     } }()
-    if !self.hosts.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.hosts, fieldNumber: 3)
-    }
-    if !self.guests.isEmpty {
-      try visitor.visitRepeatedMessageField(value: self.guests, fieldNumber: 4)
-    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageSiteContent, rhs: MessageSiteContent) -> Bool {
     if lhs.authorities != rhs.authorities {return false}
     if lhs._rules != rhs._rules {return false}
-    if lhs.hosts != rhs.hosts {return false}
-    if lhs.guests != rhs.guests {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -14959,7 +15434,7 @@ nonisolated extension MessageSiteAttendance: SwiftProtobuf.Message, SwiftProtobu
 
 nonisolated extension MessageSiteDetails: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SiteDetails"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}authorities\0\u{1}logins\0\u{1}attendance\0\u{3}separate_ports\0\u{3}routing_domain\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}authorities\0\u{1}logins\0\u{1}attendance\0\u{3}separate_ports\0\u{3}routing_domain\0\u{3}former_clusters\0\u{3}network_names\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -14972,6 +15447,8 @@ nonisolated extension MessageSiteDetails: SwiftProtobuf.Message, SwiftProtobuf._
       case 3: try { try decoder.decodeSingularMessageField(value: &self._attendance) }()
       case 4: try { try decoder.decodeRepeatedStringField(value: &self.separatePorts) }()
       case 5: try { try decoder.decodeSingularStringField(value: &self.routingDomain) }()
+      case 6: try { try decoder.decodeRepeatedMessageField(value: &self.formerClusters) }()
+      case 7: try { try decoder.decodeRepeatedMessageField(value: &self.networkNames) }()
       default: break
       }
     }
@@ -14997,6 +15474,12 @@ nonisolated extension MessageSiteDetails: SwiftProtobuf.Message, SwiftProtobuf._
     if !self.routingDomain.isEmpty {
       try visitor.visitSingularStringField(value: self.routingDomain, fieldNumber: 5)
     }
+    if !self.formerClusters.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.formerClusters, fieldNumber: 6)
+    }
+    if !self.networkNames.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.networkNames, fieldNumber: 7)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -15006,6 +15489,8 @@ nonisolated extension MessageSiteDetails: SwiftProtobuf.Message, SwiftProtobuf._
     if lhs._attendance != rhs._attendance {return false}
     if lhs.separatePorts != rhs.separatePorts {return false}
     if lhs.routingDomain != rhs.routingDomain {return false}
+    if lhs.formerClusters != rhs.formerClusters {return false}
+    if lhs.networkNames != rhs.networkNames {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -15013,7 +15498,7 @@ nonisolated extension MessageSiteDetails: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageChangeSite: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".ChangeSite"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}site\0\u{1}remove\0\u{1}rules\0\u{1}logins\0\u{1}attendance\0\u{3}closed_until_seconds\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}site\0\u{1}remove\0\u{1}rules\0\u{1}logins\0\u{1}attendance\0\u{3}closed_until_seconds\0\u{3}make_home\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -15072,6 +15557,14 @@ nonisolated extension MessageChangeSite: SwiftProtobuf.Message, SwiftProtobuf._M
           self.change = .closedUntilSeconds(v)
         }
       }()
+      case 7: try {
+        var v: Bool?
+        try decoder.decodeSingularBoolField(value: &v)
+        if let v = v {
+          if self.change != nil {try decoder.handleConflictingOneOf()}
+          self.change = .makeHome(v)
+        }
+      }()
       default: break
       }
     }
@@ -15105,6 +15598,10 @@ nonisolated extension MessageChangeSite: SwiftProtobuf.Message, SwiftProtobuf._M
     case .closedUntilSeconds?: try {
       guard case .closedUntilSeconds(let v)? = self.change else { preconditionFailure() }
       try visitor.visitSingularUInt64Field(value: v, fieldNumber: 6)
+    }()
+    case .makeHome?: try {
+      guard case .makeHome(let v)? = self.change else { preconditionFailure() }
+      try visitor.visitSingularBoolField(value: v, fieldNumber: 7)
     }()
     case nil: break
     }
@@ -20625,7 +21122,7 @@ nonisolated extension MessageRecordStage: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".SnapshotHeader"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0\u{4}F\u{3}transfer_verdicts\0\u{4}d\u{1}removed_keys\0\u{3}awaited_providers\0\u{3}adoption_index\0\u{4}\u{8}home_site\0\u{3}home_details\0\u{3}first_site\0\u{3}former_authorities\0\u{3}closed_until_seconds\0\u{4}.zone_lineages\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}index\0\u{3}clock_seconds\0\u{3}advanced_seconds\0\u{1}level\0\u{3}leader_term\0\u{1}cluster\0\u{1}settings\0\u{3}settings_version\0\u{3}last_settings_version\0\u{3}pending_settings\0\u{1}hosts\0\u{1}sdn\0\u{3}is_publishing_paused\0\u{1}voters\0\u{1}learners\0\u{1}replaceable\0\u{3}former_members\0\u{3}before_leap_seconds\0\u{4}\u{c}static_version\0\u{2}R\u{3}marks\0\u{3}order_offset\0\u{4}_\u{2}sdn_networks\0\u{4}x\u{1}host_domain\0\u{2}\u{14}mutes\0\u{2}<resolvers\0\u{3}is_resolver_step_dismissed\0\u{3}orphaned_aliases\0\u{4}F\u{3}transfer_verdicts\0\u{4}d\u{1}removed_keys\0\u{3}awaited_providers\0\u{3}adoption_index\0\u{4}\u{8}home_site\0\u{3}home_details\0\u{3}first_site\0\u{3}former_authorities\0\u{3}closed_until_seconds\0\u{3}removed_clusters\0\u{4}-zone_lineages\0")
 
   fileprivate class _StorageClass {
     var _index: UInt64 = 0
@@ -20665,6 +21162,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
     var _firstSite: String? = nil
     var _formerAuthorities: [String] = []
     var _closedUntilSeconds: UInt64 = 0
+    var _removedClusters: [MessageRemovedCluster] = []
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -20712,6 +21210,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       _firstSite = source._firstSite
       _formerAuthorities = source._formerAuthorities
       _closedUntilSeconds = source._closedUntilSeconds
+      _removedClusters = source._removedClusters
     }
   }
 
@@ -20766,6 +21265,7 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         case 912: try { try decoder.decodeSingularStringField(value: &_storage._firstSite) }()
         case 913: try { try decoder.decodeRepeatedStringField(value: &_storage._formerAuthorities) }()
         case 914: try { try decoder.decodeSingularUInt64Field(value: &_storage._closedUntilSeconds) }()
+        case 915: try { try decoder.decodeRepeatedMessageField(value: &_storage._removedClusters) }()
         case 960: try { try decoder.decodeRepeatedMessageField(value: &_storage._zoneLineages) }()
         default: break
         }
@@ -20887,6 +21387,9 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
       if _storage._closedUntilSeconds != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._closedUntilSeconds, fieldNumber: 914)
       }
+      if !_storage._removedClusters.isEmpty {
+        try visitor.visitRepeatedMessageField(value: _storage._removedClusters, fieldNumber: 915)
+      }
       if !_storage._zoneLineages.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._zoneLineages, fieldNumber: 960)
       }
@@ -20936,10 +21439,50 @@ nonisolated extension MessageSnapshotHeader: SwiftProtobuf.Message, SwiftProtobu
         if _storage._firstSite != rhs_storage._firstSite {return false}
         if _storage._formerAuthorities != rhs_storage._formerAuthorities {return false}
         if _storage._closedUntilSeconds != rhs_storage._closedUntilSeconds {return false}
+        if _storage._removedClusters != rhs_storage._removedClusters {return false}
         return true
       }
       if !storagesAreEqual {return false}
     }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension MessageRemovedCluster: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  package static let protoMessageName: String = _protobuf_package + ".RemovedCluster"
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}cluster\0\u{1}site\0")
+
+  package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularMessageField(value: &self._cluster) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.site) }()
+      default: break
+      }
+    }
+  }
+
+  package func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    try { if let v = self._cluster {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 1)
+    } }()
+    if !self.site.isEmpty {
+      try visitor.visitSingularStringField(value: self.site, fieldNumber: 2)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  package static func ==(lhs: MessageRemovedCluster, rhs: MessageRemovedCluster) -> Bool {
+    if lhs._cluster != rhs._cluster {return false}
+    if lhs.site != rhs.site {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -21042,7 +21585,7 @@ nonisolated extension MessageOwedSets: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = _protobuf_package + ".GuestEntry"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}names\0\u{1}addresses\0\u{3}gone_at_seconds\0\u{3}derived_at_seconds\0\u{3}is_host_name_taken\0\u{3}is_named_by_upgrade\0\u{3}awaited_until_seconds\0\u{1}overrides\0\u{3}ceded_labels\0\u{2}(past\0\u{2}~\u{2}hiding\0\u{4}T\u{a}yielded_names\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}names\0\u{1}addresses\0\u{3}gone_at_seconds\0\u{3}derived_at_seconds\0\u{3}is_host_name_taken\0\u{3}is_named_by_upgrade\0\u{3}awaited_until_seconds\0\u{1}overrides\0\u{3}ceded_labels\0\u{2}(past\0\u{2}~\u{2}hiding\0\u{4}T\u{a}yielded_names\0\u{3}borrowed_names\0\u{3}moved_to\0\u{3}new_until_seconds\0\u{3}is_arriving\0\u{3}arrives_from\0")
 
   fileprivate class _StorageClass {
     var _guest: MessageGuest? = nil
@@ -21058,6 +21601,11 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
     var _overrides: MessageGuestOverrides? = nil
     var _cededLabels: [String] = []
     var _yieldedNames: [String] = []
+    var _borrowedNames: [String] = []
+    var _movedTo: MessageGuestKey? = nil
+    var _newUntilSeconds: UInt64? = nil
+    var _isArriving: Bool = false
+    var _arrivesFrom: MessageGuestKey? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -21081,6 +21629,11 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
       _overrides = source._overrides
       _cededLabels = source._cededLabels
       _yieldedNames = source._yieldedNames
+      _borrowedNames = source._borrowedNames
+      _movedTo = source._movedTo
+      _newUntilSeconds = source._newUntilSeconds
+      _isArriving = source._isArriving
+      _arrivesFrom = source._arrivesFrom
     }
   }
 
@@ -21112,6 +21665,11 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
         case 50: try { try decoder.decodeSingularMessageField(value: &_storage._past) }()
         case 240: try { try decoder.decodeSingularMessageField(value: &_storage._hiding) }()
         case 900: try { try decoder.decodeRepeatedStringField(value: &_storage._yieldedNames) }()
+        case 901: try { try decoder.decodeRepeatedStringField(value: &_storage._borrowedNames) }()
+        case 902: try { try decoder.decodeSingularMessageField(value: &_storage._movedTo) }()
+        case 903: try { try decoder.decodeSingularUInt64Field(value: &_storage._newUntilSeconds) }()
+        case 904: try { try decoder.decodeSingularBoolField(value: &_storage._isArriving) }()
+        case 905: try { try decoder.decodeSingularMessageField(value: &_storage._arrivesFrom) }()
         default: break
         }
       }
@@ -21163,6 +21721,21 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
       if !_storage._yieldedNames.isEmpty {
         try visitor.visitRepeatedStringField(value: _storage._yieldedNames, fieldNumber: 900)
       }
+      if !_storage._borrowedNames.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._borrowedNames, fieldNumber: 901)
+      }
+      try { if let v = _storage._movedTo {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 902)
+      } }()
+      try { if let v = _storage._newUntilSeconds {
+        try visitor.visitSingularUInt64Field(value: v, fieldNumber: 903)
+      } }()
+      if _storage._isArriving != false {
+        try visitor.visitSingularBoolField(value: _storage._isArriving, fieldNumber: 904)
+      }
+      try { if let v = _storage._arrivesFrom {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 905)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -21185,6 +21758,11 @@ nonisolated extension MessageGuestEntry: SwiftProtobuf.Message, SwiftProtobuf._M
         if _storage._overrides != rhs_storage._overrides {return false}
         if _storage._cededLabels != rhs_storage._cededLabels {return false}
         if _storage._yieldedNames != rhs_storage._yieldedNames {return false}
+        if _storage._borrowedNames != rhs_storage._borrowedNames {return false}
+        if _storage._movedTo != rhs_storage._movedTo {return false}
+        if _storage._newUntilSeconds != rhs_storage._newUntilSeconds {return false}
+        if _storage._isArriving != rhs_storage._isArriving {return false}
+        if _storage._arrivesFrom != rhs_storage._arrivesFrom {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -22088,7 +22666,7 @@ nonisolated extension MessageGuestLedger: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension MessageGuestLedger.Owed: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   package static let protoMessageName: String = MessageGuestLedger.protoMessageName + ".Owed"
-  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}index\0")
+  package static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}guest\0\u{1}index\0\u{2}B\u{e}predecessor\0")
 
   package mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -22098,6 +22676,7 @@ nonisolated extension MessageGuestLedger.Owed: SwiftProtobuf.Message, SwiftProto
       switch fieldNumber {
       case 1: try { try decoder.decodeSingularMessageField(value: &self._guest) }()
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.index) }()
+      case 900: try { try decoder.decodeSingularMessageField(value: &self._predecessor) }()
       default: break
       }
     }
@@ -22114,12 +22693,16 @@ nonisolated extension MessageGuestLedger.Owed: SwiftProtobuf.Message, SwiftProto
     if self.index != 0 {
       try visitor.visitSingularUInt64Field(value: self.index, fieldNumber: 2)
     }
+    try { if let v = self._predecessor {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 900)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
   package static func ==(lhs: MessageGuestLedger.Owed, rhs: MessageGuestLedger.Owed) -> Bool {
     if lhs._guest != rhs._guest {return false}
     if lhs.index != rhs.index {return false}
+    if lhs._predecessor != rhs._predecessor {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -105,8 +105,8 @@ package struct ReplicatedState: Sendable {
     package internal(set) var resolvers = WatchedResolvers()
     /// Which zones secondaries may copy unsigned. From level 8 on.
     package var transferVerdicts = TransferVerdicts()
-    /// The aliases of destroyed guests, the latest last.
-    package internal(set) var orphanedAliases: [OrphanedAliases] = []
+    /// What destroyed guests have left behind, the latest last.
+    package internal(set) var destroyedGuests: [DestroyedGuest] = []
     /// The operator's recent changes, the latest last.
     package internal(set) var revisions: [Revision] = []
     /// Who asked for the records of provisioned hosts: one note for each such record set.
@@ -157,9 +157,17 @@ package struct ReplicatedState: Sendable {
     /// The cluster id that pipam writes into its ownership marks at providers.
     package var markingCluster: ClusterID? { formerCluster ?? cluster }
 
-    /// After a restore, this cluster's own id; otherwise `nil`. Ownership marks with this id count
-    /// as ours too, since the cluster may have written to providers before the restore.
-    package var interimCluster: ClusterID? { formerCluster == nil ? nil : cluster }
+    /// The other clusters whose ownership marks count as ours. After a restore this cluster is one
+    /// of them, since it may have written to providers before.
+    package var formerClusters: FormerClusters {
+        var all = FormerClusters(formerCluster == nil ? nil : cluster)
+        let present = sites.all.flatMap { site in sites[site].formerClusters.map { ($0, site) } }
+        for (id, site) in sites.removedClusters.map({ ($0.id, $0.site) }) + present
+        where id != markingCluster {
+            all.add(id, of: site == sites.first ? .lone : site)
+        }
+        return all
+    }
 
     /// The current command's sequence number, which keeps rising across restores. It is stamped on
     /// the names and addresses that guests get, to decide who had them first.

@@ -37,6 +37,9 @@ package struct DerivationRules: Hashable, Sendable {
     /// have not been connected again. Backups hold the settings file.
     package var tracksRestores: Bool { level >= Level.v090 }
 
+    /// Destroyed guests are remembered with their edits, for a guest that takes their place.
+    package var movesGuests: Bool { level >= Level.v090 }
+
     /// The state knows which copies at secondaries are its own, and what each secondary has.
     package var knowsOwnCopies: Bool { level >= Level.v090 }
 

@@ -15,6 +15,8 @@ extension Problem {
         case reviewPlan
         /// Give up the guests that are not back after a restore.
         case forgetMissing
+        /// Let a guest take the place of another one; each is a VMID as people write it.
+        case moveGuest(from: String, to: String)
         /// Move an entry to the address at which its device was seen.
         case moveEntry(from: String, to: String, routingDomain: String)
         /// Show a resolver's configuration. `recipe` names its program, if that is known.

@@ -110,6 +110,11 @@ extension ProblemCode {
         "guest_alias_taken", .notice, .guests, title: "Alias taken",
         "Another guest or your own record has an alias that you set for this guest.",
         remedies: "run `pipamctl guest unset VMID --alias ALIAS`, or take the name from the other")
+    package static let guestCopied = Self(
+        "guest_copied", .notice, .guests, title: "Copy of another guest",
+        "A running guest has the name and MAC address of an earlier one, as after a restore.",
+        remedies: "if it takes that guest's place, run `pipamctl guest move 100 104`",
+        "if it is only a test, mute this")
     package static let guestNameWithheld = Self(
         "guest_name_withheld", .notice, .guests, title: "Name withheld",
         "A running guest has no name for another reason.",

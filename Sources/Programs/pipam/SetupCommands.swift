@@ -69,7 +69,7 @@ struct SetupNetBox: AsyncParsableCommand {
             let loaded = try ConfigurationFile.load(
                 path: common.config, environment: common.environment)
             let providers = loaded.configuration.providers.prepared(
-                cluster: .placeholder, interim: nil)
+                cluster: .placeholder)
             guard let settings = providers.of(NetBoxSettings.self).first else {
                 throw ProviderError(
                     "nothing was done: \(loaded.path) has no [ipam.netbox] with url and token")

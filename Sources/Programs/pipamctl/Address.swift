@@ -156,11 +156,12 @@ struct Address: AsyncParsableCommand {
             request.allowDevice = allowDevice ? true : nil
             let answer = try await common.withClient { client in
                 let text = part?.line ?? \.text
-                guard subnet == nil else {
+                let list = subnet == nil ? try await client.answer(to: NetworkAPI.list()) : nil
+                guard let known = list?.networks, list?.defaultSubnet == nil else {
+                    request.subnet = list?.defaultSubnet ?? request.subnet
                     try await requireHarmlessNIC(for: request, client)
                     return try await common.print(ClaimAPI.claim(request), of: client, text: text)
                 }
-                let known = try await client.answer(to: NetworkAPI.list()).networks
                 let network = try onlyNetwork(among: known)
                 request.subnet = network.prefix
                 request.routingDomain = network.routingDomain
@@ -237,6 +238,9 @@ struct Address: AsyncParsableCommand {
             help: "The Proxmox user who made the claim with an API token, such as terraform@pve.")
         var user: String?
 
+        @Option(help: "The site that the claim was made for (default: this host's).")
+        var site: String?
+
         func validate() throws { try holder.requireOne() }
 
         var request: AddressSettleRequest {
@@ -244,6 +248,7 @@ struct Address: AsyncParsableCommand {
                 subnet: subnet, key: holder.key ?? "", address: address, fence: fence,
                 routingDomain: holder.scope.routingDomain, user: user)
             request.id = holder.id
+            request.site = site
             return request
         }
     }

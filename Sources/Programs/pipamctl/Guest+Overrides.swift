@@ -106,6 +106,37 @@ extension Guest {
         }
     }
 
+    /// `pipamctl guest move`
+    struct Move: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "move",
+            abstract: "Let a guest take the place of another one, as after a restore.",
+            discussion: """
+                The new guest gets the old one's names, edits and claims, and its VM in NetBox. \
+                The old one may be stopped, destroyed, or at a site that is off. It is not \
+                published until it is started again. Nothing changes in Proxmox.
+
+                  pipamctl guest move lab:100 104
+                """)
+
+        @OptionGroup var common: CommonOptions
+        @OptionGroup var dialog: EditDialog
+
+        @Argument(help: "The old guest's VMID.")
+        var old: VMID
+
+        @Argument(help: "The new guest's VMID.")
+        var new: VMID
+
+        func run() async throws {
+            try await dialog.run(common) { isDryRun, _ in
+                var request = GuestMoveRequest(vmid: old, to: new)
+                request.dryRun = isDryRun
+                return GuestAPI.move(request)
+            }
+        }
+    }
+
     /// `pipamctl guest forget`
     struct Forget: AsyncParsableCommand {
         static let configuration = CommandConfiguration(

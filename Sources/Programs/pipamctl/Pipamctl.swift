@@ -149,7 +149,7 @@ struct Guest: AsyncParsableCommand {
         abstract: "Show guests, name them, and hide them.",
         subcommands: [
             List.self, Show.self, SetOverrides.self, UnsetOverrides.self, Hide.self, Unhide.self,
-            Forget.self,
+            Move.self, Forget.self,
         ])
 
     /// `pipamctl guest show`

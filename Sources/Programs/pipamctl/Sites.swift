@@ -20,7 +20,10 @@ struct Sites: AsyncParsableCommand {
 
             Guests and hosts are then written as lab:100 and lab:pve.
             """,
-        subcommands: [List.self, Invite.self, Join.self, SetLogins.self, Leave.self, Remove.self])
+        subcommands: [
+            List.self, Invite.self, Join.self, SetLogins.self, SetHome.self, Leave.self,
+            Remove.self,
+        ])
 
     /// The options of the commands that show a change and ask.
     struct Asking: ParsableArguments {
@@ -115,8 +118,9 @@ struct Sites: AsyncParsableCommand {
                 Run it as root on one host; the other hosts of its Proxmox cluster follow by \
                 themselves. It shows what changes, and asks. If it is interrupted, run it again.
 
-                The guests keep their filters and trust. An installation with entries, records, \
-                claims, zones, networks, edits of guests, keys or providers of its own is refused.
+                Entries, records, zones, claims, networks, edits of guests, keys and mutes come \
+                along, and the guests keep their filters and trust. If both sides give an address \
+                or a name to different owners, it lists those, and changes nothing.
                 """)
 
         @OptionGroup var asking: Asking
@@ -185,6 +189,25 @@ struct Sites: AsyncParsableCommand {
         func run() async throws {
             try await common.show(SiteAPI.set(.init(site: name, logins: logins)), text: \.text)
         }
+    }
+
+    /// `pipamctl site set-home`
+    struct SetHome: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "set-home",
+            abstract: "Make another site home, as before you retire the present one.",
+            discussion: """
+                Run it as root on any host, while both sites run. The new home's settings count \
+                from then on. So it first compares them with the present ones, tries the \
+                providers' secrets there, and lists what is missing. Then it moves the votes.
+                """)
+
+        @OptionGroup var asking: Asking
+
+        @Argument(help: "The site's name.")
+        var name: String
+
+        func run() async throws { try await asking.procedure.setHome(name) }
     }
 
     /// `pipamctl site leave`

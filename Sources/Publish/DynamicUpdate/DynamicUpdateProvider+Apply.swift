@@ -73,7 +73,7 @@ extension DynamicUpdateProvider {
         // A mark is read together with the set that it marks.
         let places = Set((keys + keys.compactMap(\.markedKey)).map(\.owner))
         let view = ZoneView(
-            copy, cluster: settings.cluster, interim: settings.interim, places: places)
+            copy, cluster: settings.cluster, former: settings.former, places: places)
         let encoder = UpdateEncoder(
             cluster: settings.cluster, registry: view.registry, entries: view.entries,
             isSigned: copy.isSigned)

@@ -20,7 +20,7 @@ extension DynamicUpdateProvider {
             throw ProviderError("\(stray) is not in \(copy.apex)")
         }
         let view = ZoneView(
-            copy, cluster: settings.cluster, interim: settings.interim, places: places)
+            copy, cluster: settings.cluster, former: settings.former, places: places)
         return Reading(view.entries, objection: view.obstacles.objection)
     }
 

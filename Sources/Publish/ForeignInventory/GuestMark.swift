@@ -35,10 +35,16 @@ package struct GuestMark: Hashable, Sendable {
         text == cluster.description || text.hasPrefix("\(cluster)/")
     }
 
-    /// Rewrites a mark of `interim` to name `cluster`; returns any other mark unchanged.
-    package func moved(from interim: ClusterID?, to cluster: ClusterID) -> GuestMark {
-        guard let interim, belongs(to: interim) else { return self }
-        return GuestMark(text: "\(cluster)\(text.dropFirst(interim.description.count))")
+    /// Rewrites a mark of a former cluster to name `cluster`, and the site that the former one has
+    /// become. Returns any other mark unchanged.
+    package func moved(from former: FormerClusters, to cluster: ClusterID) -> GuestMark {
+        let id = text.prefix { $0 != "/" }
+        guard !former.isEmpty, let site = former.cluster(named: id)?.site else { return self }
+        let rest = text.dropFirst(id.count)
+        guard !rest.isEmpty else { return GuestMark(cluster, at: site) }
+        let isBare = UInt32(number) != nil
+        return GuestMark(
+            text: "\(cluster)/" + (isBare ? site : .lone).qualifying("\(rest.dropFirst())"))
     }
 
     /// The VMID in the mark, for messages; "?" if there is none.

@@ -35,10 +35,10 @@ package enum RegistryEntry: Hashable, Sendable {
     /// - Parameter text: the presentation form of the set's only record; `nil` if it cannot be a
     ///   mark.
     /// - Parameter ttlSeconds: `nil` if the server shows a TTL that DNS does not have.
-    /// - Parameter interim: see `Sealer`.
+    /// - Parameter former: see `Sealer`.
     package static func read(
         _ found: RecordSetKey, text: String?, ttlSeconds: UInt32?, cluster: ClusterID,
-        interim: ClusterID? = nil
+        former: FormerClusters = FormerClusters()
     ) -> (RecordSetKey, RegistryEntry)? {
         // No TXT record can stand beside a CNAME.
         guard found.type == .txt || found.type == .cname,
@@ -47,7 +47,7 @@ package enum RegistryEntry: Hashable, Sendable {
         guard found.type == .txt, let text, let mark = MarkRecords.mark(text), let ttlSeconds else {
             return (key, .foreign(found))
         }
-        let isOurs = mark.cluster == "\(cluster)" || mark.cluster == interim?.description
+        let isOurs = mark.cluster == "\(cluster)" || former.cluster(named: mark.cluster) != nil
         return (key, isOurs ? .ours(mark, text: text, ttlSeconds: ttlSeconds) : .another(mark))
     }
 

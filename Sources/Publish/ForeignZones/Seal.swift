@@ -68,8 +68,8 @@ extension Seal: CustomStringConvertible {
 package struct Sealer: ~Copyable {
     /// The cluster's id as it stands in marks: 32 hexadecimal digits.
     package let clusterText: String
-    /// The cluster id that we used before a backup was restored; its marks still count as ours.
-    private let interim: ClusterID?
+    /// The other clusters whose marks count as ours.
+    private let former: FormerClusters
     private var hasher = SHA256Hasher()
     /// The cluster id's 16 bytes, with which every hash input begins.
     private let head: [UInt8]
@@ -77,22 +77,24 @@ package struct Sealer: ~Copyable {
     /// Creates a sealer for our cluster's marks.
     ///
     /// - Parameter cluster: whose marks we write.
-    /// - Parameter interim: whose marks we wrote before a backup was restored; they stay ours.
-    package init(cluster: ClusterID, interim: ClusterID? = nil) {
-        self.interim = interim
+    /// - Parameter former: whose marks count as ours too.
+    package init(cluster: ClusterID, former: FormerClusters = FormerClusters()) {
+        self.former = former
         clusterText = "\(cluster)"
         head = Digest128(high: cluster.high, low: cluster.low).octets
     }
 
     /// Whether marks with this cluster id count as ours.
     package func owns(_ cluster: String) -> Bool {
-        cluster == clusterText || cluster == interim?.description
+        cluster == clusterText || former.cluster(named: cluster) != nil
     }
 
-    /// Hashes a record set for a mark that names `cluster`: our own id or the interim one.
+    /// Hashes a record set for a mark that names `cluster`: our own id or a former one.
     package mutating func seal(_ set: RecordSet, in cluster: String) -> Seal {
-        guard cluster != clusterText, let interim else { return seal(set) }
-        return Seal(of: set, in: interim)
+        guard cluster != clusterText, let other = former.cluster(named: cluster) else {
+            return seal(set)
+        }
+        return Seal(of: set, in: other.id)
     }
 
     /// Hashes a record set in the format that `Seal` describes.

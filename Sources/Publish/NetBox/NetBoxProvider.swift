@@ -113,7 +113,9 @@ package actor NetBoxProvider: IPAMProvider {
     private func view(_ request: IPAMPlanRequest) async throws(ProviderError) -> NetBoxView {
         let reader = NetBoxReader(client: client)
         let sites = request.sites.map(request.marked)
-        if let only = request.only, only.count <= Self.fewGuests, let context, sites == contextSites
+        if let only = request.only, only.count <= Self.fewGuests, let context,
+            sites == contextSites,
+            only.isDisjoint(with: request.predecessors.keys)
         {
             let marks = Set(only.map { request.mark(of: $0, in: settings.cluster) })
             let guests = only.compactMap { request.guests[$0] }.reduce(into: [:]) {

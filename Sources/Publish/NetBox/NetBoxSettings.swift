@@ -28,7 +28,7 @@ package struct NetBoxSettings: Equatable, Sendable {
     package var isAutomaticallyApproved = false
     package var delay = Duration.seconds(5)
     package var cluster: ClusterID
-    package var interim: ClusterID?
+    package var former = FormerClusters()
 
     /// Creates settings from the required values, with defaults for the rest.
     package init(
@@ -60,10 +60,11 @@ package struct NetBoxSettings: Equatable, Sendable {
     /// The mark of that cluster.
     var clusterMark: GuestMark { GuestMark(cluster, at: site) }
 
-    /// Returns the row with a mark of the `interim` cluster id rewritten to name `cluster`.
+    /// Returns the row with a mark of a `former` cluster rewritten to name `cluster`.
     func assumingOurs(_ row: NetBoxRow) -> NetBoxRow {
         var row = row
-        if let mark = row.mark { row.assume(mark.moved(from: interim, to: cluster)) }
+        if let mark = row.mark { row.assume(mark.moved(from: former, to: cluster)) }
+        row.releasedMark = row.releasedMark?.moved(from: former, to: cluster)
         return row
     }
 }

@@ -106,7 +106,7 @@ package actor PHPIPAMProvider: IPAMProvider {
     ) async throws(ProviderError) -> [PHPIPAMRow] {
         let guests = ids.compactMap { request.guests[$0] }
         addPlaces(of: guests, in: request)
-        guard let ours = try await reader.marked(by: settings.cluster, networks) else {
+        guard let ours = try await reader.marked(by: settings, networks) else {
             let known = ids.flatMap { places[request.mark(of: $0, in: settings.cluster)] ?? [] }
             return try await reader.rows(of: Set(known), networks)
         }

@@ -21,7 +21,7 @@ extension PowerDNSProvider {
     ) async throws(ProviderError) -> Reading<RecordSetKey, RecordSet> {
         let state = try state(of: zone)
         var cuts = state.cuts
-        var contents = ZoneContents(cluster: settings.cluster, interim: settings.interim)
+        var contents = ZoneContents(cluster: settings.cluster, former: settings.former)
         let withMarks = marksInRegistry(state)
         // A zone that is to be created holds nothing.
         if let path = state.path {
@@ -169,7 +169,7 @@ extension PowerDNSProvider {
         of path: String, _ contents: inout ZoneContents, _ cuts: inout Cuts
     ) async throws(ProviderError) {
         let answer = try await client.getOctets(path, deadline: settings.readTimeout)
-        contents = ZoneContents(cluster: settings.cluster, interim: settings.interim)
+        contents = ZoneContents(cluster: settings.cluster, former: settings.former)
         cuts = Cuts(apex: cuts.apex, now: .now)
         try contents.add(answer, call: "GET \(path)", cuts: &cuts, only: nil)
         cuts.finishAll()

@@ -33,7 +33,7 @@ package struct PowerDNSSettings: Equatable, Sendable {
     package var isAutomaticallyApproved = false
     package var delay = Duration.seconds(5)
     package var cluster: ClusterID
-    package var interim: ClusterID?
+    package var former = FormerClusters()
 
     /// Creates settings from the required values, with defaults for the rest.
     package init(

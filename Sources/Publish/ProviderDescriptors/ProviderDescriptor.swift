@@ -58,8 +58,8 @@ package protocol ProviderDescriptor: Equatable, Sendable {
     var delay: Duration { get set }
     /// Our cluster's id, as written in ownership marks. No file has it; the agent sets it.
     var cluster: ClusterID { get set }
-    /// The cluster id that we used before a backup was restored; its marks still count as ours.
-    var interim: ClusterID? { get set }
+    /// The other clusters whose marks count as ours.
+    var former: FormerClusters { get set }
 }
 
 extension ProviderDescriptor {

@@ -107,7 +107,7 @@ extension WebhookProvider {
         counts[zone] = records.endpoints.count
         let kept = await store.marks()
         let entries = records.entries(
-            cluster: settings.cluster, interim: settings.interim, kept: kept,
+            cluster: settings.cluster, former: settings.former, kept: kept,
             completed: recordCompleted(in: zone, records, kept: kept), wanted: wanted[zone] ?? [],
             ttls: adjusted.mapValues(\.wanted.ttlSeconds))
         let obstacles = records.obstacles
@@ -162,7 +162,7 @@ extension WebhookClient {
         ZoneRecords(
             try await endpoints(settings), apex: apex,
             inner: zones.filter { $0 != apex && $0.isAtOrBelow(apex) }, cluster: settings.cluster,
-            interim: settings.interim)
+            former: settings.former)
     }
 
     /// Requests a list of endpoints. `null` counts as an empty list, as Go writes it.

@@ -61,7 +61,7 @@ extension WebhookProvider {
     func recordCompleted(
         in zone: String, _ records: ZoneRecords, kept: [RecordSetKey: String]
     ) -> [RecordSetKey: WrittenMark] {
-        var sealer = Sealer(cluster: settings.cluster, interim: settings.interim)
+        var sealer = Sealer(cluster: settings.cluster, former: settings.former)
         let known = completed[zone] ?? [:]
         let marks = records.marksOfChanges(kept: kept).filter { key, mark in
             if known[key] == mark { return true }

@@ -62,7 +62,7 @@ package enum ClaimAPI {
         Field("dry_run", \.dryRun, .flag),
     ]
     private static let grant: [Field<AddressSettleRequest>] = [
-        Field("fence", \.fence, .number),
+        Field("fence", \.fence, .number), Field("site", \.site, .site),
         Field("user", \.user, .phrase(AddressClaimRequest.maximumKeyOctets)),
     ]
 
@@ -207,6 +207,8 @@ package struct AddressSettleRequest: HolderRequest, Hashable {
     package var address: String?
     /// Fail with 409 unless the address was granted at this log index.
     package var fence: UInt64?
+    /// The site that the claim was made for; missing for that of the host which answers.
+    package var site: String?
     /// The routing domain; missing for "global".
     package var routingDomain: String?
     /// The user of Proxmox whose key is meant, at most 128 bytes. Only on the socket can it be

@@ -108,6 +108,19 @@ package enum GuestAPI {
             Field("seen", \.seen, .number),
         ])
 
+    /// Let a guest take the place of another one, which may be stopped or destroyed.
+    ///
+    /// It gets that guest's names, edits and claims, and its objects at IPAM servers.
+    /// - ID: moveGuest
+    /// - Example: {vmid: 101, to_vmid: 104}
+    package static let move = ControlOperation<GuestMoveRequest, EditAnswer>(
+        .post("/v1/guests/{vmid}/move", remote: .changing), defaults: .init(vmid: 0, to: 0),
+        fields: [
+            Field("vmid", \.vmid, .number).required(), Field("site", \.site, .site),
+            Field("to_vmid", \.toVMID, .number).required(), Field("to_site", \.toSite, .site),
+            Field("dry_run", \.dryRun, .flag), Field("seen", \.seen, .number),
+        ])
+
     /// Give up guests that are not back after a restore, or whose host is gone.
     /// - ID: forgetGuests
     package static let forget = ControlOperation<ForgetRequest, EditAnswer>(
@@ -218,6 +231,27 @@ package struct GuestHideRequest: GuestRequest, ConditionalRequest, Hashable {
         self.vmid = vmid.number
         site = vmid.site.key
         self.comment = comment
+    }
+}
+
+/// The request of `POST /v1/guests/{vmid}/move`.
+package struct GuestMoveRequest: GuestRequest, ConditionalRequest, Hashable {
+    /// The number in Proxmox of the guest that gives its place up.
+    package var vmid: UInt32
+    /// Its site; missing for that of the host which answers.
+    package var site: String?
+    /// The number of the guest that takes the place.
+    package var toVMID: UInt32
+    /// That guest's site; missing for that of the host which answers.
+    package var toSite: String?
+    package var dryRun = false
+    package var seen: Fingerprint?
+
+    package init(vmid: VMID, to target: VMID) {
+        self.vmid = vmid.number
+        site = vmid.site.key
+        toVMID = target.number
+        toSite = target.site.key
     }
 }
 

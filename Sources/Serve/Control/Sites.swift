@@ -50,6 +50,19 @@ package enum SiteAPI {
         defaults: .init(site: ""),
         fields: [Field("site", \.site, .site).required(), Field("dry_run", \.dryRun, .flag)])
 
+    /// Make another site home: its hosts get the votes, and its settings count.
+    /// - ID: setHomeSite
+    /// - Example: {site: lab, dry_run: true}
+    package static let setHome = ControlOperation<SiteHomeRequest, SiteHomeAnswer>(
+        .post("/v1/sites/set-home", access: .root, membersMayAsk: true, answeredBy: .leader),
+        defaults: .init(site: ""),
+        fields: [Field("site", \.site, .site).required(), Field("dry_run", \.dryRun, .flag)])
+
+    /// Compare this host's settings file with the settings that all sites share.
+    /// - ID: compareSiteSettings
+    package static let settings = ControlOperation<Void, SiteSettingsAnswer>(
+        .get("/v1/sites/settings", reading: .stale, membersMayAsk: true))
+
     /// Say what the users of a site's Proxmox may do.
     /// - ID: setSite
     /// - Example: {site: lab, logins: look}
@@ -107,6 +120,18 @@ package struct SiteLeaveRequest: Hashable, Sendable {
 package struct SiteRemoveRequest: Hashable, Sendable {
     package var site: String
     /// Only say what would go.
+    package var dryRun: Bool
+
+    package init(site: String, dryRun: Bool = false) {
+        self.site = site
+        self.dryRun = dryRun
+    }
+}
+
+/// The body of `POST /v1/sites/set-home`.
+package struct SiteHomeRequest: Hashable, Sendable {
+    package var site: String
+    /// Only say what is missing.
     package var dryRun: Bool
 
     package init(site: String, dryRun: Bool = false) {

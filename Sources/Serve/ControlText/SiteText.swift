@@ -56,17 +56,22 @@ extension SiteJoinAnswer {
         ]
         lines += formerDomains.map { domain in
             domain.endsAt.map { "Their names in \(domain.name) work until \(Wording.day($0))." }
-                ?? "Their names in \(domain.name) end at once, since \(home) uses that domain too."
+                ?? "Their names in \(domain.name) go on working, since that zone has other records."
         }
         lines += renames.map { "\($0.from) is taken, so \($0.subject) becomes \($0.to)." }
         if renameCount > renames.count {
             lines.append("So do \(renameCount - renames.count) more.")
         }
         if !lostNames.isEmpty { lines.append("These names end: \(Wording.first(lostNames)).") }
-        if !gainedNames.isEmpty {
+        if !hiddenGuests.isEmpty {
             lines.append(
-                "Guests in networks that had no domain get names: \(Wording.first(gainedNames)).")
+                """
+                These guests had no name, and are hidden so that they get none: \
+                \(Wording.first(hiddenGuests)). pipamctl guest unhide publishes one.
+                """)
         }
+        if !brings.isEmpty { lines.append("\(site) brings along \(Wording.all(brings)).") }
+        lines += leftBehind
         let plain = networks.filter { !$0.isSeparate && $0.doubt == nil }.map(\.prefix)
         if !plain.isEmpty { lines.append("Both sites are in \(Wording.all(plain)).") }
         return lines + networks.compactMap(line) + warnings + [
@@ -80,6 +85,16 @@ extension SiteJoinAnswer {
             """,
             "The agents of \(site) restart, which interrupts their DNS for some seconds.",
         ]
+    }
+
+    /// What keeps the site from joining, each with its remedy.
+    package var collisionLines: [String] {
+        let rest = collisionCount - collisions.count
+        return [
+            "", "\(site) cannot join before you end \(Wording.count(collisionCount, "collision")):",
+        ]
+            + collisions.flatMap { ["  \($0.summary)", "    \($0.remedy)"] }
+            + (rest > 0 ? ["  and \(rest) more"] : [])
     }
 
     private func line(_ network: CommonPrefix) -> String? {
@@ -126,6 +141,35 @@ extension SiteLeaveAnswer {
             ["Give each side a range of its own, here and at \(home):"]
             + sharedNetworks.map { "  pipamctl network set \($0) --range FIRST-LAST" }
         return (isHomeTold ? [] : removal) + (sharedNetworks.isEmpty ? [] : ranges)
+    }
+}
+
+extension SiteHomeAnswer {
+    /// What the owner agrees to, a line each.
+    package var previewLines: [String] {
+        [
+            "\(site) has the settings and secrets of \(formerHome), and becomes home.",
+            "Its hosts get the votes, write to the providers, and are named in the NS records.",
+            "The Proxmox users of \(site) then have the rights of their roles over all sites.",
+            "While \(site) cannot be reached, the others answer DNS, but new guests get no names.",
+        ]
+            + services.map {
+                "\($0.printable) is then for the guests of \(site), not of \(formerHome)."
+            }
+            + duties.map {
+                "The settings of \(site) lack \($0.printable), which ends with the hosts of "
+                    + "\(formerHome)."
+            }
+    }
+
+    /// What the site lacks, and where to put it.
+    package var missingLines: [String] {
+        let lines = [
+            "In \(path ?? "its settings") at \(site), put these in place of its mappings, "
+                + "and keep its filters and trust:"
+        ]
+        return ["\(site) is not ready to be home:"] + missing.map { "  \($0)" }
+            + (mappings.isEmpty ? [] : lines + mappings.map { "  \($0)" })
     }
 }
 

@@ -47,6 +47,17 @@ import Testing
         #expect(cluster.voters == Array(1...UInt64(try #require(Self.table[members]))))
     }
 
+    @Test(arguments: [1, 3], [1, 2, 3])
+    func theVotesAndTheLeadMoveToANewHome(former: Int, new: Int) throws {
+        var cluster = Cluster(members: former + new, voters: UInt64(former))
+        for place in 0..<former { cluster.seats[place].isElsewhere = true }
+        for place in former..<former + new { cluster.seats[place].silence = .seconds(5) }
+        #expect(try cluster.settle() == [])
+        for place in former..<former + new { cluster.seats[place].silence = nil }
+        try cluster.settle()
+        #expect(cluster.voters == (former + 1...former + new).map(UInt64.init))
+    }
+
     @Test func whoLagsOrIsSilentIsNotPromoted() throws {
         var cluster = Cluster(members: 4, voters: 1)
         cluster.seats[1].isCaughtUp = false

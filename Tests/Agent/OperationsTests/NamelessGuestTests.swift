@@ -193,6 +193,6 @@ import Testing
         try await agent.apply(.reportGuests([old]), .edit(.guest(edit)))
         try await agent.apply(.reportGuests([agent.cluster.report(101, "web", ["10.0.0.2/24"])]))
         let text = try await agent.control.status.status().text
-        #expect(text.contains("pipamctl guest set 100 --replace --alias '*.apps'"))
+        #expect(text.contains("pipamctl guest move 101 100"))
     }
 }

@@ -111,10 +111,13 @@ import Testing
         try await agent.apply(.reportGuests([report]), atSeconds: agent.now + days * 86_400)
         let remedies = try await notices("record_target_missing").map(\.remedy)
         #expect(remedies.count == (days < 7 ? 1 : 0))
-        #expect(
-            remedies.allSatisfy { $0.contains("--alias wiki") && $0.contains("--alias '*.apps") })
-        try await setAliases("wiki", "*.apps", of: vmid)
+        #expect(remedies.allSatisfy { $0.contains("pipamctl guest move 101 \(vmid)") })
+        guard days < 7 else { return }
+        _ = try await agent.control.guestEdits.move(.init(vmid: 101, to: VMID(vmid, at: .lone)))
         #expect(try await notices("record_target_missing").isEmpty)
-        #expect(await agent.control.store.read(\.orphanedAliases).isEmpty)
+        let aliases = await agent.control.store.read {
+            $0.guest(numbered: VMID(vmid, at: .lone))?.guest.overrides.aliases
+        }
+        #expect(aliases?.sorted() == ["*.apps", "wiki"])
     }
 }

@@ -1,7 +1,9 @@
+import AddressAllocation
 import ClusterState
 import Control
 import ControlText
 import Inventory
+import Synchronization
 import Testing
 import Threads
 
@@ -34,6 +36,17 @@ import Threads
         let hidden = try await control.guestEdits.hide(.init(vmid: 101))
         #expect(hidden.text.contains("Guest office:101 is hidden"))
         #expect(try await control.guests.show(.init(labs)).isHidden == nil)
+    }
+
+    @Test func onlyHomeClaimsForForemanWhileThereIsAnIPAMServer() async throws {
+        var settings = await control.store.read(\.fileSettings)
+        settings.ipamServers = ["netbox": ProviderSettings(address: "https://netbox.example")]
+        try await alone.stateStore.propose(
+            [.configure(settings)], atSeconds: WallClock.nowSeconds())
+        let claims = AddressClaims(stateStore: alone.stateStore, servers: AddressServers())
+        #expect(await claims.canAskServers)
+        alone.stateStore.ownSite.withLock { [labs] in $0 = labs.site }
+        #expect(await !claims.canAskServers)
     }
 
     @Test func anEditReachesTheSiteThatItNames() async throws {

@@ -35,7 +35,7 @@ import Testing
     private func prepared<Kind: ProviderDescriptor>(_ kind: Kind.Type, _ all: Configuration)
         -> Kind?
     {
-        all.providers.prepared(cluster: cluster, interim: nil).of(kind).first
+        all.providers.prepared(cluster: cluster, former: FormerClusters()).of(kind).first
     }
 
     private let server = """

@@ -208,7 +208,7 @@ import Zones
                 .chosen, .taken,
             ])
         try see(try lost.report(104, "g1", "10.0.0.4"), in: &state)
-        #expect(state.orphanedAliases.map { $0.successor(in: state)?.guest.vmid } == [104])
+        #expect(state.destroyedGuests.map { $0.successor(in: state)?.guest.vmid } == [104])
     }
 
     @Test(arguments: seeds(0...24)) func anyStateComesBack(seed: UInt64) throws {
@@ -258,7 +258,7 @@ import Zones
         try see(try lost.report(99, "app", "10.0.1.4"), in: &state)
         #expect(try addresses("app.example.com", in: state) == ["10.0.1.1"])
         #expect(try addresses("old.example.com", in: state) == ["10.0.1.3"])
-        #expect(state.rules == .latest && state.interimCluster == Self.successor)
+        #expect(state.rules == .latest && state.formerClusters.ids == [Self.successor])
     }
 
     @Test func whatWasGivenOutMeanwhileStaysWithItsHolder() throws {

@@ -78,7 +78,7 @@ import Testing
 
     @Test(arguments: kinds)
     func whatWasWrittenBeforeARestoreStaysOurs(kind: UpdateServer.Kind) async throws {
-        let rig = try await UpdateRig(kind) { $0.interim = Sample.foreignCluster }
+        let rig = try await UpdateRig(kind) { $0.former = FormerClusters(Sample.foreignCluster) }
         let before = try rig.server.records()
         let desired = try Sample.hosts(3)
         try await rig.cycle(

@@ -30,6 +30,8 @@ struct Rig {
     var unsettled: Set<UInt32> = []
     /// The sites, beginning with the first one.
     var sites = [SiteID.lone]
+    /// The guests that have taken another one's place, each with that one.
+    var predecessors: [GuestID: GuestID] = [:]
     /// The cluster of the guests; after a restore, marks name another one.
     private var cluster: ClusterID
 
@@ -130,6 +132,7 @@ struct Rig {
         request.sites = sites.sorted()
         request.firstSite = sites[0]
         request.unsettled = Set(unsettled.map { VMID($0, at: .lone) })
+        request.pass(from: predecessors)
         return try await provider.plan(request)
     }
 

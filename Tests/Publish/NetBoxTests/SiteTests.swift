@@ -52,6 +52,51 @@ import Testing
         #expect(try await rig.rows(.machine).count == 1)
     }
 
+    @Test(arguments: [false, true], [false, true])
+    mutating func aVMFollowsItsGuest(hasOwnVM: Bool, wasReleased: Bool) async throws {
+        try await rig.run()
+        let number = try #require(try await labsMachines().first?["id"]?.integer)
+        try await rig.call(.patch, .machine, number, #"{"description": "the owner's"}"#)
+        let moved = GuestID(vmid: VMID(104, at: rig.sites[0]), incarnation: "i101")
+        var guest = try #require(rig.guests[labs]).copy(as: moved)
+        var stopped = guest.copy(as: labs)
+        stopped.interfaces = [try rig.interface("net0", Rig.mac(9_101), [], name: "web101")]
+        stopped.primary = []
+        rig.guests = wasReleased ? [:] : [labs: stopped]
+        try await rig.run()
+        guest.node = "pve"
+        if hasOwnVM {
+            rig.guests[moved] = guest
+            try await rig.run()
+        }
+        rig.guests = [moved: guest]
+        rig.predecessors = [moved: labs]
+        try await rig.run()
+        rig.predecessors = [:]
+        try await rig.run()
+        #expect(try await rig.isInStep())
+        #expect(try await labsMachines() == [])
+        let machines = try await rig.rows(.machine)
+        #expect(machines.map { [$0["id"], $0["name"]] } == [[.integer(number), "web101"]])
+        #expect(machines.first?["primary_ip4"]?["id"]?.integer != nil)
+    }
+
+    @Test mutating func aSiteKeepsTheClusterAndTheVMsThatItHadAlone() async throws {
+        var alone = try await Rig(sharing: rig)
+        try alone.add(101)
+        try await alone.run()
+        let before = try await alone.row(.machine, "web101")
+        var settings = rig.settings
+        settings.former.add(alone.settings.cluster, of: lab)
+        rig.provider = try NetBoxProvider(settings)
+        rig.guests[labs] = alone.guests[alone.id(101)]?.copy(as: labs)
+        #expect(Set(try await rig.run().map(\.action)) == [.change])
+        #expect(try await rig.isInStep())
+        let after = try await rig.call(.get, .machine, before["id"]?.integer)
+        #expect(after["cluster"]?["id"] == before["cluster"]?["id"])
+        #expect(after["custom_fields"]?[GuestMark.field]?.text?.contains("/\(lab):101/") == true)
+    }
+
     @Test mutating func theVMsOfARemovedSiteAreReleased() async throws {
         try await rig.run()
         rig.guests[labs] = nil

@@ -140,7 +140,7 @@ import Testing
         var rig = try await Rig()
         _ = try await PHPIPAMAddresses(rig.settings).allocate(
             nil, in: try pool(rig), as: AddressLabel(1, for: "door"))
-        rig.settings.interim = rig.settings.cluster
+        rig.settings.former = FormerClusters(rig.settings.cluster)
         rig.settings.cluster = ClusterID(high: 1, low: .random(in: 0 ... .max))
         try await server(rig, ("door", false, ""), at: 1).remove(1)
         #expect(try await rig.row(1) == nil)

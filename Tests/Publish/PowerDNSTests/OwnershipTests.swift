@@ -138,7 +138,7 @@ import Testing
 
     @Test(arguments: [PowerDNSServer.Backend.sqlite, .lmdb])
     func whatWasWrittenBeforeARestoreStaysOurs(backend: PowerDNSServer.Backend) async throws {
-        let rig = try await Rig(backend) { $0.interim = Sample.foreignCluster }
+        let rig = try await Rig(backend) { $0.former = FormerClusters(Sample.foreignCluster) }
         let before = try await rig.sets()
         let other = try Rig.provider(
             rig.server, zones: ["example.net."], cluster: Sample.foreignCluster)

@@ -104,7 +104,8 @@ import Testing
         let others = try await rig.lines()
         try await rig.cycle(try Self.hosts(0))
         let restored = try WebhookRig.provider(
-            rig.server, rig.marks, cluster: ClusterID(high: 1, low: 2), interim: WebhookRig.cluster)
+            rig.server, rig.marks, cluster: ClusterID(high: 1, low: 2),
+            former: FormerClusters(WebhookRig.cluster))
         #expect(try await rig.cycle(try Self.hosts(0), with: restored).isSettled)
         #expect(try await rig.cycle(try Self.hosts(100), with: restored).done.count == 8)
         try await rig.cycle([], with: restored)

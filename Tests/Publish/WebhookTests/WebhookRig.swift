@@ -42,7 +42,8 @@ struct WebhookRig {
     /// A new provider, which knows only the server's records and the marks that were kept.
     static func provider(
         _ server: TestServer, _ marks: KeptMarks, deadline: Duration = .seconds(60),
-        zones: [DomainName] = [], cluster: ClusterID = cluster, interim: ClusterID? = nil,
+        zones: [DomainName] = [], cluster: ClusterID = cluster,
+        former: FormerClusters = FormerClusters(),
         clock: MovedClock = MovedClock()
     ) throws -> WebhookProvider {
         var settings = WebhookSettings(
@@ -50,7 +51,7 @@ struct WebhookRig {
             zones: [try #require(DomainName(zone))] + zones)
         settings.retryDelays = [.milliseconds(1), .milliseconds(1), .milliseconds(1)]
         settings.timeout = deadline
-        settings.interim = interim
+        settings.former = former
         settings.probeTimeout = .seconds(60)
         return try WebhookProvider(settings, store: marks) { clock.seconds }
     }

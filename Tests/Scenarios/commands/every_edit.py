@@ -57,6 +57,7 @@ UNDOABLE = [
     Example("watchResolver", "resolver watch 127.0.0.1:5399"),
     Example("unwatchResolver", "resolver unwatch 127.0.0.1:5399"),
     Example("dismissResolverStep", "resolver dismiss"),
+    Example("moveGuest", "guest move 102 101"),
     Example("unsetGuest", "guest unset 101"),
     Example("addEntry", "address add lan --name printer --mac 00:00:5e:00:53:07"),
     Example("setEntry", "address set 10.0.5.50 --name plotter"),

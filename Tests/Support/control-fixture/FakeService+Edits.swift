@@ -19,6 +19,11 @@ extension FakeService {
         return edit("guest \(request.vmid)", to: [], request.dryRun)
     }
 
+    package func moveGuest(_ request: GuestMoveRequest) async throws(ControlError) -> EditAnswer {
+        _ = try await guest(.init(request.id))
+        return edit("guest \(request.toVMID)", to: ["moved from \(request.vmid)"], request.dryRun)
+    }
+
     package func forgetGuests(_ request: ForgetRequest) async throws(ControlError) -> EditAnswer {
         edit("guest \(request.vmid ?? 101)", to: ["destroyed"], request.dryRun)
     }

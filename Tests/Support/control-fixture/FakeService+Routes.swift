@@ -25,7 +25,7 @@ extension FakeService {
             Route(GuestAPI.unset, unsetGuest),
             Route(GuestAPI.hide, hideGuest),
             Route(GuestAPI.unhide, unhideGuest),
-            Route(GuestAPI.forget, forgetGuests),
+            Route(GuestAPI.move, moveGuest), Route(GuestAPI.forget, forgetGuests),
             Route(HostAPI.list, hosts),
             Route(HostAPI.topology, topology),
             Route(ZoneAPI.list, zones),

@@ -11,7 +11,18 @@ extension FakeService {
             Route(SiteAPI.list, sites), Route(SiteAPI.invite, inviteSite),
             Route(SiteAPI.join, joinAsSite), Route(SiteAPI.leave, leaveAsSite),
             Route(SiteAPI.remove, removeSite), Route(SiteAPI.set, setSite),
+            Route(SiteAPI.setHome, setHome), Route(SiteAPI.settings, siteSettings),
         ]
+    }
+
+    private func setHome(_ request: SiteHomeRequest) -> SiteHomeAnswer {
+        var answer = SiteHomeAnswer(site: request.site, formerHome: "office")
+        answer.missing = ["lab:pve does not answer."]
+        return answer
+    }
+
+    private func siteSettings() -> SiteSettingsAnswer {
+        .init(index: 42, path: "/etc/pve/pipam/cluster.toml")
     }
 
     private func sites() -> SiteListAnswer { sites(logins: .nothing) }

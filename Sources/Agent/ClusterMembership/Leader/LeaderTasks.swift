@@ -58,6 +58,7 @@ struct LeaderTasks: Sendable {
                 try await offerState(under: term)
                 guard await !stateStore.read(\.isPaused) else { continue }
                 try await takeAttendance(silences, under: term)
+                try await followMigrations(under: term)
                 try await turnClockBack(&aheadSince, under: term)
                 try await proposeTime(under: term)
                 try await updateNameServers(under: term)
@@ -69,6 +70,15 @@ struct LeaderTasks: Sendable {
                 // The next round, in a second, tries again.
                 logger.debug("leader tasks failed: \(error), trying again")
             }
+        }
+    }
+
+    /// Lets each guest that has come from another site take the place of the one that has left.
+    private func followMigrations(under term: UInt64) async throws(StateStoreError) {
+        // Each is a change of its own, so that it can be undone alone.
+        for move in await stateStore.read(\.finishedMigrations) {
+            try await stateStore.propose(
+                [.edit(.move(move))], atSeconds: WallClock.nowSeconds(), underTerm: term)
         }
     }
 
@@ -150,6 +160,8 @@ struct LeaderTasks: Sendable {
     /// Lets the NS records follow the members, also while nobody reads the hosts from Proxmox.
     private func updateNameServers(under term: UInt64) async throws(StateStoreError) {
         let hosts = await stateStore.read { state in
+            // A report counts for the proposer's site, which is not home while home moves.
+            guard stateStore.site == state.sites.home else { return [Host]() }
             let hosts = state.hosts(at: state.sites.home)
             return state.isChange(hosts, at: state.sites.home) ? hosts : []
         }
@@ -188,8 +200,8 @@ struct LeaderTasks: Sendable {
     private func keepMembers(_ silences: inout Silences) async throws(ConsensusError) -> Bool {
         let status = try await replica.status()
         guard status.role == .leader else { return false }
-        let (members, foreign, level, voting) = await stateStore.read {
-            ($0.members, $0.replicasWithoutMember, $0.level, $0.voters)
+        let (members, foreign, level, voting, home) = await stateStore.read {
+            ($0.members, $0.replicasWithoutMember, $0.level, $0.voters, $0.sites.home)
         }
         let silent = silences.record(
             members.values.map(\.replica).filter { !takesPart($0, status) }, at: .now)
@@ -197,17 +209,18 @@ struct LeaderTasks: Sendable {
         // The engine knows the last change of members before the state does.
         guard Set(voting) == Set(status.configuration.voters.map(\.number)) else { return false }
         // Another site may be off for weeks, so its members never vote.
-        let seats = members.values.filter { $0.host.site == stateStore.site }.map { member in
+        let seats = members.values.filter { $0.host.site == home || $0.isVoter }.map { member in
             MembershipPlan.Seat(
                 replica: member.replica, isVoter: member.isVoter,
-                isWitness: member.kind == .witness, silence: silent[member.replica],
+                isWitness: member.kind == .witness, isElsewhere: member.host.site != home,
+                silence: silent[member.replica],
                 isCaughtUp: member.level >= level && isCaughtUp(member.replica, status),
                 successor: member.successor.flatMap { members[$0]?.replica },
                 joinedAtSeconds: member.joinedAtSeconds)
         }
         // A replaced member of another site has no vote to wait for.
         let replaced = members.values.filter {
-            $0.host.site != stateStore.site && $0.successor != nil
+            $0.host.site != home && $0.successor != nil && !$0.isVoter
         }
         let step = MembershipPlan.next(
             seats, foreign: foreign + replaced.map(\.replica).sorted(), leader: status.id.number,

@@ -9,6 +9,8 @@ struct MembershipPlan: Sendable {
         var replica: UInt64
         var isVoter = false
         var isWitness = false
+        /// Whether it is at another site than home, and so only has a vote left to give up.
+        var isElsewhere = false
         /// How long it has not answered, or been shutting down; `nil` if it takes part.
         var silence: Duration?
         /// Whether it has the leader's log, except entries in flight, and its program can apply it.
@@ -49,6 +51,8 @@ struct MembershipPlan: Sendable {
     static func next(
         _ seats: [Seat], foreign: [UInt64] = [], leader: UInt64, wanted: Int? = nil
     ) -> Step? {
+        let leaving = seats.filter(\.isElsewhere)
+        let seats = seats.filter { !$0.isElsewhere }
         let staying = seats.count { $0.successor == nil }
         let plan = MembershipPlan(
             seats: seats.sorted {
@@ -59,8 +63,8 @@ struct MembershipPlan: Sendable {
             // other could decide nothing when left alone, and might lack the last commands.
             target: min(staying, wanted ?? (staying < 5 ? 3 : 5)))
         let steps = [
-            plan.succession, foreign.first.map(Step.remove), plan.promotion, plan.removal,
-            plan.demotion,
+            plan.succession, foreign.first.map(Step.remove), plan.promotion,
+            plan.handover(from: leaving), plan.removal, plan.demotion,
         ]
         return steps.compactMap(\.self).first
     }
@@ -79,6 +83,14 @@ struct MembershipPlan: Sendable {
         // A voter that is only restarting keeps its place.
         guard voters.allSatisfy({ $0.isWitness || $0.isLost }) else { return nil }
         return heirs.first.map { .promote($0.replica) }
+    }
+
+    /// After home has moved, the former home's votes go once the new one has a voter and the lead.
+    private func handover(from former: [Seat]) -> Step? {
+        guard let heir = voters.first(where: { $0.isReady && !$0.isWitness }) else { return nil }
+        if former.contains(where: { $0.replica == leader }) { return .transferLead(heir.replica) }
+        let voting = former.filter(\.isVoter)
+        return (voting.first { $0.silence != nil } ?? voting.first).map { .demote($0.replica) }
     }
 
     private var promotion: Step? {

@@ -233,10 +233,7 @@ package final class SettingsProposer: Sendable {
         let site = stateStore.site
         guard site != .lone, case let home = await stateStore.read(\.sites.home), home != site
         else { return [] }
-        let file = settings
-        let unused =
-            file.providerNames.sorted().map { "the provider \($0)" }
-            + file.networks.compactMap(\.name).map { "the network \($0)" } + file.keysOfHome
+        let unused = await stateStore.read { [settings] in settings.unused(at: site, in: $0) }
         return unused.isEmpty
             ? [] : [.settingsOfHome(unused, in: loaded.sharedPath ?? path, home: home.name)]
     }
@@ -268,6 +265,8 @@ package final class SettingsProposer: Sendable {
 
     /// `nil` unless this host's file counts now.
     private func candidate() async -> Candidate? {
+        // While home moves, the leader may still be at the former one.
+        guard await stateStore.read(\.sites.home) == stateStore.site else { return nil }
         let isLeader = await stateStore.lead.isOurs
         let (loaded, proposed, awaited, isKnown) = state.withLock {
             ($0.loaded, $0.proposed, $0.awaited, $0.problem == nil)
@@ -284,7 +283,10 @@ package final class SettingsProposer: Sendable {
                 isLeader && (loaded.isShared || state.members(at: state.sites.home).count <= 1)
             let isAwaited = awaited == state.fileSettings && settings == whole
             // Proposing what is in force drops settings that wait for approval.
-            let isNew = state.latestFileSettings != settings
+            // A site that has become home still has the rules that it had beside the former one.
+            let isNew =
+                state.latestFileSettings != settings
+                || state.latestSettings.naming.sites[state.sites.home] != nil
             // The cluster has this very file, as a version before 0.5.0 read it.
             let isUpgraded =
                 isLeader && isNew && state.latestFileSettings == settings.withoutZoneChoices

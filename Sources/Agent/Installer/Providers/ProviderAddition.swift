@@ -19,7 +19,7 @@ struct ProviderAddition {
                     + "read nor change",
                 remedy: "change it and the settings by hand, or move the secret to a file")
         }
-        let site = try? await session.client.answer(to: SiteAPI.list()).own?.name
+        let site = try? await session.client.answer(to: SiteAPI.list()).firstSite
         var files = try request.files(
             session, isKeyFree: before.isKeyFree(of: kind.name), site: site)
         let forecast = try settleZones(in: &files)

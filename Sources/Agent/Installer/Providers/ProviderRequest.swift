@@ -45,7 +45,7 @@ package struct ProviderRequest {
     /// The files with all that was asked for.
     ///
     /// - Parameter isKeyFree: whether the present TSIG key may go when another takes its place.
-    /// - Parameter site: this site's name; `nil` while it is the only one.
+    /// - Parameter site: the first site, whose cluster the settings name; `nil` if it is alone.
     func files(_ session: ProviderSession, isKeyFree: Bool, site: String?) throws -> ProviderFiles {
         let present = try ProviderFiles(of: kind.name, on: session.host)
         var files = present

@@ -7,8 +7,8 @@ import TerminalText
 package struct SiteProcedure {
     /// How long a restarted agent may take to be a member of its new cluster.
     private static let timeout = Duration.seconds(60)
-    /// How long this host may take to learn of a removal whose answer was lost.
-    private static let removalTimeout = Duration.seconds(5)
+    /// How long this host may take to learn of a change whose answer was lost.
+    private static let changeTimeout = Duration.seconds(5)
 
     private let session: SessionOptions
     private var client: ControlClient { ControlClient(socketPath: session.socket) }
@@ -46,7 +46,13 @@ package struct SiteProcedure {
             try service.switchCluster(nil)
             if session.isAsked, !session.dryRun { try await settleNetworks(&preview, &request) }
             try session.say(preview.previewLines)
-            try session.confirm(isSure: preview.lostNames.isEmpty && preview.gainedNames.isEmpty)
+            guard preview.collisions.isEmpty else {
+                try session.say(preview.collisionLines)
+                throw ControlError.conflict(
+                    "nothing was changed",
+                    remedy: "end each collision here or at \(preview.home), and run this again")
+            }
+            try session.confirm(isSure: preview.lostNames.isEmpty && preview.leftBehind.isEmpty)
             request.dryRun = false
             let answer = try await client.answer(to: SiteAPI.join(request))
             guard try await switchCluster(answer.switch, service) else { return }
@@ -94,6 +100,39 @@ package struct SiteProcedure {
         }
     }
 
+    /// `pipamctl site set-home`
+    package func setHome(_ site: String) async throws(EarlyEnd) {
+        try await session.run {
+            let preview = try await client.answer(
+                to: SiteAPI.setHome(.init(site: site, dryRun: true)))
+            guard preview.missing.isEmpty else {
+                try session.say(preview.missingLines)
+                throw ControlError.conflict(
+                    "nothing was changed",
+                    remedy: "put that right at \(preview.site), and run this again")
+            }
+            if preview.site != preview.formerHome {
+                try session.say(preview.previewLines)
+                try session.confirm(isSure: true)
+                do {
+                    _ = try await client.answer(to: SiteAPI.setHome(.init(site: site)))
+                } catch {
+                    guard await awaitSites({ $0.home?.name == preview.site }) else { throw error }
+                }
+            }
+            guard await awaitSites(within: Self.timeout, { $0.hasSettledHome(preview.site) }) else {
+                StandardStreams.complain(
+                    "pipamctl: \(preview.site) is home, but does not have all votes yet",
+                    remedy: "keep all hosts on until pipamctl cluster status shows that it has")
+                throw EarlyEnd.needsAttention
+            }
+            try session.say([
+                "\(preview.site) is home.",
+                "Resolvers and secondaries should now ask its hosts: pipamctl resolver",
+            ])
+        }
+    }
+
     /// `pipamctl site remove`
     package func remove(_ site: String) async throws(EarlyEnd) {
         try await session.run {
@@ -110,7 +149,10 @@ package struct SiteProcedure {
                 answer = try await client.answer(to: SiteAPI.remove(.init(site: site)))
             } catch {
                 // Members connect anew when the sites change, which may cut off the answer.
-                guard await isGone(answer.site) else { throw error }
+                let isGone = await awaitSites { [answer] list in
+                    !list.sites.contains { $0.name == answer.site }
+                }
+                guard isGone else { throw error }
             }
             let done =
                 "\(answer.site) is removed. If its hosts still run, run there: pipamctl site leave"
@@ -118,12 +160,14 @@ package struct SiteProcedure {
         }
     }
 
-    /// Whether the list of sites comes to lack one.
-    private func isGone(_ site: String) async -> Bool {
-        let deadline = ContinuousClock.now + Self.removalTimeout
+    /// Whether the list of sites comes to meet a condition.
+    private func awaitSites(
+        within timeout: Duration = changeTimeout, _ condition: (SiteListAnswer) -> Bool
+    ) async -> Bool {
+        let deadline = ContinuousClock.now + timeout
         while ContinuousClock.now < deadline {
             let list = try? await client.answer(to: SiteAPI.list())
-            if list?.sites.contains(where: { $0.name == site }) == false { return true }
+            if list.map(condition) == true { return true }
             try? await Task.sleep(for: .milliseconds(200))
         }
         return false
@@ -180,5 +224,12 @@ extension ControlClient {
     func otherHome() async -> String? {
         let list = try? await answer(to: SiteAPI.list())
         return list?.own?.isHome == false ? list?.home?.name : nil
+    }
+}
+
+extension SiteListAnswer {
+    /// Whether a site is home, and the only one with votes.
+    fileprivate func hasSettledHome(_ site: String) -> Bool {
+        home?.name == site && sites.allSatisfy { ($0.voters > 0) == $0.isHome }
     }
 }

@@ -22,7 +22,7 @@ extension ReplicatedState {
         .compactMap(problem)
         let problems = [
             pendingProblems, drift, missingProblems, hasAPI ? [] : tokenAdvice, conflictProblems,
-            contradictions, lostAliases, takenAliases,
+            contradictions, moveOffers, takenAliases,
         ]
         return (Array(problems.joined()), settled.count < drifts.count)
     }

@@ -7,7 +7,7 @@ import StateStorage
 
 extension RoutingDomain {
     /// The pipamctl arguments that select this routing domain; empty for the global one.
-    var option: [String] { self == .global ? [] : ["--routing-domain", name] }
+    package var option: [String] { self == .global ? [] : ["--routing-domain", name] }
 }
 
 extension ScopedAddress {

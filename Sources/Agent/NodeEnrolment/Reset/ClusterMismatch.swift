@@ -2,7 +2,7 @@ import ConfigurationFiles
 import GuardedFiles
 import Inventory
 
-/// A data directory of another cluster than the one in the shared directory.
+/// A data directory of another cluster, or another site, than the one in the shared directory.
 struct ClusterMismatch {
     private let identity: NodeIdentity
     private let localCluster: ClusterID
@@ -20,8 +20,10 @@ struct ClusterMismatch {
         guard let data = try? GuardedDirectory(path: request.dataDirectory),
             let identity = try? NodeIdentity.read(in: data), let own = identity.cluster
         else { return nil }
-        let successor = FormerCluster.successor(of: own, in: directory)
-        guard let named = successor ?? shared, own != named else { return nil }
+        // A host that has come to another site joins its own cluster anew, as a member there.
+        let isAtOtherSite = FormerCluster.otherSite(of: data, in: directory) != nil
+        let successor = isAtOtherSite ? own : FormerCluster.successor(of: own, in: directory)
+        guard let named = successor ?? shared, own != named || isAtOtherSite else { return nil }
         self.identity = identity
         self.request = request
         localCluster = own

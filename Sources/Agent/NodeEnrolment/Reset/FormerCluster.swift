@@ -51,6 +51,22 @@ package enum FormerCluster {
         return found.cluster
     }
 
+    /// The other site of this host's own pipam whose Proxmox cluster the host has joined, if any.
+    /// The shared directory then has that site's CA.
+    package static func otherSite(of data: GuardedDirectory, in clusterDirectory: ClusterDirectory)
+        -> String?
+    {
+        guard let known = KnownSites.known(in: data), !known.others.isEmpty else { return nil }
+        let copy = clusterDirectory.proxmoxRoot == nil ? nil : FileCopies.directory
+        guard let found = document(inFolder: clusterDirectory.path) ?? copy.flatMap(document),
+            found.cluster == known.cluster
+        else { return nil }
+        let issuer = found.issuer.certificate.filter { !$0.isWhitespace }
+        return known.others.first { site in
+            site.authorities.contains { $0.filter { !$0.isWhitespace } == issuer }
+        }?.name
+    }
+
     private static func cluster(inFolder folder: String) -> ClusterID? {
         document(inFolder: folder)?.cluster
     }

@@ -60,7 +60,9 @@ struct ClaimOperations: Sendable {
         let strategy = try Self.strategy(request)
         let range = try Self.range(request.range)
         let key = try key(request.holder, isID: request.id != nil, of: nil)
-        let pool = await present(named, for: key)
+        let held =
+            request.site == nil ? await pool(of: key, called: request.subnet, beside: named) : nil
+        let pool = await present(held ?? named, for: key)
         let user = RemoteCaller.current.flatMap { $0.user.hasToken ? $0.user.name : nil }
         guard site == store.site || user == nil else {
             throw .notPermitted(
@@ -86,6 +88,21 @@ struct ClaimOperations: Sendable {
         let terms = Terms(
             isDryRun: request.dryRun == true, allowsDevice: request.allowDevice ?? isRestoring)
         return await addingDuplicateNameWarning(try await grant(claim, terms), to: claim)
+    }
+
+    /// The network in which a key has its claim, if another site knows that one by the same name.
+    /// So a script gets its address at any host.
+    private func pool(of key: ClaimKey, called name: String, beside named: ClaimPool) async
+        -> ClaimPool?
+    {
+        await store.read { state in
+            guard state.sites.home != .lone, state.claim(of: key, in: named) == nil else {
+                return nil
+            }
+            return state.networks.pools(everNamed: name).first {
+                state.claim(of: key, in: $0) != nil
+            }
+        }
     }
 
     /// Claims an address once the caller's rights have been checked.
@@ -172,9 +189,12 @@ struct ClaimOperations: Sendable {
     private func settlement(
         _ action: ClaimAction.Kind, _ request: AddressSettleRequest
     ) async throws(ControlError) -> ClaimAction {
-        let named = try await store.pool(request.subnet, request.routingDomain, at: store.site)
+        let site = try await store.site(named: request.site)
+        let named = try await store.pool(request.subnet, request.routingDomain, at: site)
         let key = try key(request.holder, isID: request.id != nil, of: request.user)
-        let pool = await present(named, for: key)
+        let held =
+            request.site == nil ? await pool(of: key, called: request.subnet, beside: named) : nil
+        let pool = await present(held ?? named, for: key)
         try await store.awaitUpgrade()
         try await admitToken(to: pool)
         var fence = request.fence

@@ -7,7 +7,7 @@ import Problems
 import StateStorage
 import Zones
 
-/// Sets guests' names and addresses, and hides and forgets guests.
+/// Sets guests' names and addresses, and hides, moves and forgets guests.
 struct GuestEditOperations: Sendable {
     let editor: Editor
 
@@ -17,6 +17,7 @@ struct GuestEditOperations: Sendable {
             Route(GuestAPI.unset, unset),
             Route(GuestAPI.hide, hide),
             Route(GuestAPI.unhide, unhide),
+            Route(GuestAPI.move, move),
             Route(GuestAPI.forget, forget),
         ]
     }
@@ -171,6 +172,34 @@ struct GuestEditOperations: Sendable {
     private static func names(of id: GuestID, in state: ReplicatedState) -> [String] {
         Set((state.publicationStatus(of: id)?.published ?? []).map(\.name)).sorted()
             .map(\.description)
+    }
+
+    func move(_ request: GuestMoveRequest) async throws(ControlError) -> EditAnswer {
+        var request = try await editor.store.withSite(request)
+        request.toSite = try await editor.store.site(named: request.toSite).key
+        return try await editor.run(request, plan: Self.planMove)
+    }
+
+    private static func planMove(_ request: GuestMoveRequest, _ state: ReplicatedState)
+        throws(ControlError) -> PlannedEdit<EditAnswer>
+    {
+        let vmid = VMID(request.toVMID, at: SiteID(key: request.toSite))
+        let target = try state.editableGuest(vmid).guest
+        guard let move = state.move(from: request.id, to: target) else {
+            throw request.id == vmid
+                ? .invalid("guest \(vmid) cannot take its own place", remedy: "name two guests")
+                : .notFound(
+                    "no guest \(request.id) is known, nor anything that a destroyed one has left",
+                    remedy: commandHint("pipamctl guest list shows the guests and their VMIDs"))
+        }
+        guard !state.isFromStranger(move) else {
+            throw .conflict(
+                "guest \(request.id) runs, and has another name and MAC address than \(vmid)",
+                remedy: "if that is the one that you mean, stop it first")
+        }
+        return try PlannedEdit(.move(move), in: state) {
+            $0.warnings = $1.warnings(aboutOverridesOf: target.id)
+        }
     }
 
     func forget(_ request: ForgetRequest) async throws(ControlError) -> EditAnswer {

@@ -110,7 +110,8 @@ extension Revision {
         case .zone? where addsEmptyZone: try CallerAccess.requireForUndo(ZoneAPI.add.endpoint)
         case .zone?: try CallerAccess.requireForUndo(ZoneAPI.undo.endpoint)
         // These changes need no more rights than undo itself.
-        case .record?, .entry?, .overrides?, .hiding?, .muting?, .resolver?, .network?, .keyed?,
+        case .record?, .entry?, .overrides?, .hiding?, .move?, .muting?, .resolver?, .network?,
+            .keyed?,
             nil:
             break
         }

@@ -34,8 +34,16 @@ extension ControlStore {
     func pool(_ text: String, _ domain: String?, at site: SiteID) async throws(ControlError)
         -> ClaimPool
     {
+        if text == Site.unnamed, await read({ $0.networks.defaultPool(at: site) }) == nil {
+            throw .invalid(
+                "\(site) has no default network", remedy: "name one of pipamctl network list")
+        }
+        // The site's scripts go on using the name that its network had before it joined.
+        if domain == nil, let former = await read({ $0.sites[site].networkNames[text] }) {
+            return former
+        }
         let named = try await pool(text, domain)
-        guard site != .lone, let own = await read({ $0.separatePool(for: named, at: site) }) else {
+        guard let own = await read({ $0.separatePool(for: named, at: site) }) else {
             return named
         }
         guard CIDR(text) != nil, domain == nil else {

@@ -23,10 +23,12 @@ struct NetworkOperations: Sendable {
     func list() async throws(ControlError) -> NetworkListAnswer {
         let state = await store.state
         let conflicts = AddressConflicts(in: state, files: files, atSeconds: store.clock())
-        return NetworkListAnswer(
+        var answer = NetworkListAnswer(
             index: state.index,
             networks: conflicts.summaries(
                 of: NetworkResolver(state, file: files.networkFile).listed, held: servers.held()))
+        if state.networks.defaultPool(at: store.site) != nil { answer.defaultSubnet = Site.unnamed }
+        return answer
     }
 
     func show(_ query: NetworkQuery) async throws(ControlError) -> NetworkAnswer {

@@ -22,7 +22,7 @@ struct ScanOperations: Sendable {
     func scan(
         _ request: NetworkScanRequest
     ) async throws(ControlError) -> NetworkScanAnswer {
-        let pool = try await store.pool(request.network, request.routingDomain)
+        let pool = try await store.pool(request.network, request.routingDomain, at: store.site)
         let range = try Self.step(from: request.from, in: pool)
         switch pool.routingDomain == .global ? await network.scan(range, pool) : .noAddress {
         case .answers(let devices, let sender):

@@ -15,10 +15,10 @@ extension ProviderOperations {
     func removePublished(
         _ request: CleanRequest, fromAbandoned name: String
     ) async throws(ControlError) -> CleanAnswer {
-        let (ledger, known, cluster, interim) = await store.read { state in
+        let (ledger, known, cluster, former) = await store.read { state in
             (
                 state.abandonedProviders[name], state.abandonedProviders.keys.sorted(),
-                state.markingCluster, state.interimCluster
+                state.markingCluster, state.formerClusters
             )
         }
         if request.forget, await store.read({ $0.awaitedProviders.contains(name) }) {
@@ -35,7 +35,7 @@ extension ProviderOperations {
         if !request.dryRun { try await store.awaitUpgrade() }
         var cleaning = Cleaning(request)
         if !request.forget {
-            await cleaning.clean(try reconciler(for: name, ledger, cluster, interim: interim))
+            await cleaning.clean(try reconciler(for: name, ledger, cluster, former: former))
         }
         let answer = cleaning.answer(isPaused: await store.read(\.isPublishingPaused))
         if !request.dryRun, answer.problems.isEmpty {
@@ -47,7 +47,7 @@ extension ProviderOperations {
     /// Makes a reconciler for a provider that is no longer configured. Throws if it needs a
     /// secret, since the state keeps none.
     private func reconciler(
-        for name: String, _ ledger: ProviderLedger, _ cluster: ClusterID, interim: ClusterID?
+        for name: String, _ ledger: ProviderLedger, _ cluster: ClusterID, former: FormerClusters
     ) throws(ControlError) -> any Reconciler {
         let kind = ProviderCatalog.kind(of: name) as? any DNSDescriptor.Type
         let zones = ledger.zones.keys.sorted().compactMap { DomainName($0) }
@@ -66,7 +66,7 @@ extension ProviderOperations {
                     """)
         }
         settings.cluster = cluster
-        settings.interim = interim
+        settings.former = former
         do {
             return try settings.makeReconciler(store.stateStore)
         } catch {

@@ -7,23 +7,28 @@ import FoundationEssentials
 import Inventory
 import NodeEnrolment
 import StateStorage
+import ZonePublishing
 
 /// At home: answers an installation that asks with a token to become a site.
 package struct SiteAdmissions: Sendable {
     let store: ControlStore
     let peers: Peers
+    let secrets: SecretStore
+    let uploads: SiteUploads
 
     /// The encoded answer to an encoded request.
     package func answer(_ octets: [UInt8]) async -> [UInt8] {
         do {
-            return ForwardedAnswer(status: 200, body: PeerJSON.encode(try await admit(octets)))
+            let admission = try await take(octets)
+            return ForwardedAnswer(status: 200, body: admission.map(PeerJSON.encode) ?? [])
                 .encoded()
         } catch {
             return ForwardedAnswer(error).encoded()
         }
     }
 
-    private func admit(_ octets: [UInt8]) async throws(ControlError) -> SiteAdmission {
+    /// Returns `nil` for a part.
+    private func take(_ octets: [UInt8]) async throws(ControlError) -> SiteAdmission? {
         let (cluster, _) = try peers.member()
         guard let request = SignedRequest(octets: octets) else { throw Self.unreadable }
         let invitation: SiteInvitation
@@ -32,8 +37,22 @@ package struct SiteAdmissions: Sendable {
         } catch {
             throw ControlError(error)
         }
-        guard let application = PeerJSON.decode(SiteApplication.self, request.content),
-            let content = try? SiteContent(octets: Array(application.content)),
+        switch PeerJSON.decode(SiteRequest.self, request.content) {
+        case .part(let position, let octets)?:
+            try uploads.append(octets, at: position, of: invitation.site)
+            return nil
+        case .application(let application)?:
+            return try await admit(application, signed: request, as: invitation, by: cluster)
+        case nil: throw Self.unreadable
+        }
+    }
+
+    private func admit(
+        _ application: SiteApplication, signed request: SignedRequest,
+        as invitation: SiteInvitation,
+        by cluster: ClusterRuntime
+    ) async throws(ControlError) -> SiteAdmission {
+        guard let content = try? SiteContent(octets: Array(application.content)),
             let authority = content.authorities.first, let view = cluster.start.view,
             let own = CredentialFiles.readable(inDirectory: cluster.configuration.dataDirectory)
         else { throw Self.unreadable }
@@ -41,12 +60,13 @@ package struct SiteAdmissions: Sendable {
             throw ControlError(error)
         }
         try await store.catchUp()
-        let state = await store.state
-        try Self.check(application, as: invitation, in: state)
+        try Self.check(application, as: invitation, in: await store.state)
+        var addition = SiteAddition(invitation.site, beside: invitation.home)
+        addition.homeAuthorities = own.authorities
+        addition.content = content
         let plan = try SiteJoinPlan(
-            application, with: content, invitedBy: invitation, homeAuthorities: own.authorities,
-            in: state,
-            atSeconds: store.clock())
+            addition, bringing: try await state(of: application, as: invitation.site),
+            separating: application.separate, into: await store.state, atSeconds: store.clock())
         guard let sites = KnownSites(plan.trial, beside: invitation.site) else {
             throw Self.unreadable
         }
@@ -56,11 +76,42 @@ package struct SiteAdmissions: Sendable {
         admission.preview.warnings += try await knock(
             at: application, by: content, from: home, invitation.home)
         guard !application.isTrial else { return admission }
+        if let first = plan.preview.collisions.first {
+            throw .conflict("nothing was changed: \(first.summary)", remedy: first.remedy)
+        }
         do { try cluster.enrolment.use(request, by: authority, isTrial: false) } catch {
             throw ControlError(error)
         }
-        try await commit(plan, for: invitation, by: cluster)
+        try await commit(plan, for: invitation)
         return admission
+    }
+
+    /// The state that the installation has sent, with its keys encrypted for this cluster. A key
+    /// that is here already gets the same encrypted secret.
+    private func state(of application: SiteApplication, as site: SiteID) async throws(ControlError)
+        -> ReplicatedState?
+    {
+        guard application.stateOctets > 0 else { return nil }
+        let snapshot = try uploads.take(application.stateOctets, of: site)
+        guard var own = try? ReplicatedState(snapshot: snapshot) else { throw Self.unreadable }
+        guard !own.updateKeys.isEmpty else { return own }
+        try await peers.awaitSecret(in: secrets)
+        let present = await store.read(\.updateKeys)
+        var sealed: [String: [UInt8]] = [:]
+        for (name, key) in own.updateKeys {
+            do throws(SecretError) {
+                let known = try present[name]?.fingerprint(by: secrets)
+                if known != nil, known == application.keyFingerprints[name].map(Array.init) {
+                    sealed[name] = present[name]?.sealedSecret
+                } else if let secret = application.keySecrets[name] {
+                    sealed[name] = try key.sealing(Array(secret), with: secrets)
+                }
+            } catch {
+                throw .unavailable("the key \(name): \(error)", remedy: "try again in a minute")
+            }
+        }
+        own.replaceKeySecrets(by: sealed)
+        return own
     }
 
     private static func check(
@@ -104,20 +155,13 @@ package struct SiteAdmissions: Sendable {
         }
     }
 
-    private func commit(
-        _ plan: SiteJoinPlan, for invitation: SiteInvitation, by cluster: ClusterRuntime
-    )
+    private func commit(_ plan: SiteJoinPlan, for invitation: SiteInvitation)
         async throws(ControlError)
     {
         let author = ControlAuthor(
-            user: .init(number: 0, name: "root"), host: invitation.site.name,
-            request: "sites join")
-        // A bare `undo` of root's must not end a former domain.
-        let helper = ControlAuthor(
-            user: .init(number: 0, name: "pipam"), host: invitation.site.name,
-            request: "former names of \(invitation.site)")
-        for (place, command) in plan.commands.enumerated() {
-            let result = await ControlAuthor.$current.withValue(place == 0 ? author : helper) {
+            user: .init(number: 0, name: "root"), host: invitation.site.name, request: "sites join")
+        for command in plan.commands {
+            let result = await ControlAuthor.$current.withValue(author) {
                 () -> Result<Receipt, ControlError> in
                 do throws(ControlError) { return .success(try await store.submit(command)) } catch {
                     return .failure(error)

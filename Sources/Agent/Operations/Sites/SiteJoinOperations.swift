@@ -3,6 +3,7 @@ import ClusterState
 import ConfigurationFiles
 import Control
 import ControlServing
+import FoundationEssentials
 import GuardedFiles
 import Inventory
 import NodeEnrolment
@@ -10,18 +11,20 @@ import PeerConnections
 import Problems
 import StateStorage
 import TerminalText
+import ZonePublishing
 import Zones
 
 /// At an installation that joins: asks home, and prepares the switch that root then writes.
 struct SiteJoinOperations: Sendable {
     /// How long home may take to try the hosts here, and to commit the site.
-    private static let timeout = Duration.seconds(30)
+    private static let timeout = Duration.seconds(60)
     /// How long people's changes are refused here if the switch is never written.
     private static let closedSeconds: UInt64 = 300
 
     let store: ControlStore
     let peers: Peers
     let files: SettingsProposer?
+    let secrets: SecretStore
 
     var routes: [Route] { [Route(SiteAPI.join, join)] }
 
@@ -80,13 +83,73 @@ struct SiteJoinOperations: Sendable {
             throw .unavailable("this host has no certificate", remedy: "run pipam enroll as root")
         }
         try check(cluster, state)
-        var application = try SiteApplication(
+        var application = SiteApplication(
             of: cluster.identity.node, at: store.site, authorities: own.authorities, file: file,
             in: state)
         application.isTrial = request.dryRun
         application.separate = request.separate
+        if store.site == state.sites.home {
+            try addKeys(of: state, to: &application)
+            application.stateOctets = try await upload(state, for: application, token)
+        }
+        let answer = try await send(.application(application), from: application, token)
+        guard var admission = PeerJSON.decode(SiteAdmission.self, answer) else {
+            throw .broken(
+                "home's answer cannot be read",
+                remedy: "use the same version of pipam at both sites")
+        }
+        guard request.dryRun else { return admission }
+        let home = admission.sites.others.first { $0.name == admission.preview.home }
+        let found = await SiteReachability(
+            of: home?.members ?? [], by: home?.authorities ?? [], from: application.members)
+        admission.preview.warnings += found.silent.map {
+            "This host cannot reach \($0.name): \(found.remedy(for: $0))"
+        }
+        return admission
+    }
+
+    private func addKeys(of state: ReplicatedState, to application: inout SiteApplication)
+        throws(ControlError)
+    {
+        for (name, key) in state.updateKeys {
+            do throws(SecretError) {
+                application.keyFingerprints[name] = Data(try key.fingerprint(by: secrets))
+                guard !application.isTrial else { continue }
+                application.keySecrets[name] = Data(try key.secret(from: secrets))
+            } catch {
+                throw .unavailable("the key \(name): \(error)", remedy: "try again in a minute")
+            }
+        }
+    }
+
+    /// Sends home the state, part by part. Returns its size.
+    private func upload(
+        _ state: ReplicatedState, for application: SiteApplication, _ token: JoinToken
+    )
+        async throws(ControlError) -> Int
+    {
+        var own = state
+        own.trimForJoining()
+        let snapshot = own.snapshot()
+        guard snapshot.count <= SiteRequest.stateLimitOctets else {
+            throw .conflict(
+                "this installation has more than \(SiteRequest.stateLimitOctets >> 20) MiB of data",
+                remedy:
+                    "make this one home: run pipamctl site invite here, and site join at the other")
+        }
+        for start in stride(from: 0, to: snapshot.count, by: SiteRequest.partOctets) {
+            let octets = Data(snapshot[start...].prefix(SiteRequest.partOctets))
+            _ = try await send(.part(position: start, octets: octets), from: application, token)
+        }
+        return snapshot.count
+    }
+
+    /// Returns the content of home's answer.
+    private func send(_ request: SiteRequest, from application: SiteApplication, _ token: JoinToken)
+        async throws(ControlError) -> [UInt8]
+    {
         let addresses = token.addresses.map(\.text)
-        let signed = SignedRequest(PeerJSON.encode(application), token: token)
+        let signed = SignedRequest(PeerJSON.encode(request), token: token)
         let octets: [UInt8]
         do {
             octets = try await PeerJoin.ask(
@@ -102,21 +165,10 @@ struct SiteJoinOperations: Sendable {
             throw .unavailable(
                 "\(error)", remedy: SiteReachability.remedy(to: addresses, from: hosts))
         }
-        guard
-            var admission = PeerJSON.decode(
-                SiteAdmission.self, try ForwardedAnswer(octets: octets).content())
-        else {
-            throw .broken(
-                "home's answer cannot be read",
-                remedy: "use the same version of pipam at both sites")
-        }
-        if request.dryRun {
-            admission.preview.warnings += await warnings(about: admission, from: application, state)
-        }
-        return admission
+        return try ForwardedAnswer(octets: octets).content()
     }
 
-    /// Throws if this installation cannot become a site, or would lose something.
+    /// Throws if this installation cannot become a site.
     private func check(_ cluster: ClusterRuntime, _ state: ReplicatedState) throws(ControlError) {
         let hasOutsiders = cluster.start.view?.nodes.contains {
             $0.admittedBy != nil && state.members[$0.node] != nil
@@ -141,54 +193,10 @@ struct SiteJoinOperations: Sendable {
         guard state.level >= Level.v090 else {
             throw ControlError(.levelUnsupported(.level(state.level)))
         }
-        let own = state.ownData.map { $0.kind.count($0.count) } + state.fileSettings.keysOfHome
-        guard own.isEmpty else {
+        guard state.pendingSettings == nil else {
             throw .conflict(
-                """
-                joining would lose what this installation has of its own: \
-                \(own.joined(separator: ", "))
-                """,
-                remedy:
-                    """
-                    if the other one has none of that, make this one home: run pipamctl site \
-                    invite here, and site join there
-                    """
-            )
-        }
-    }
-
-    private func warnings(
-        about admission: SiteAdmission, from application: SiteApplication, _ state: ReplicatedState
-    )
-        async -> [String]
-    {
-        let home = admission.sites.others.first { $0.name == admission.preview.home }
-        let found = await SiteReachability(
-            of: home?.members ?? [], by: home?.authorities ?? [], from: application.members)
-        let left = [
-            state.mutes.count > 0 ? "muted problems" : nil,
-            state.resolvers.all.isEmpty ? nil : "watched resolvers",
-        ].compactMap(\.self)
-        return found.silent.map { "This host cannot reach \($0.name): \(found.remedy(for: $0))" }
-            + (left.isEmpty
-                ? []
-                : ["The \(left.joined(separator: " and ")) here stay behind, with the history."])
-    }
-}
-
-extension OwnData {
-    /// The kind with its number, in words.
-    fileprivate func count(_ number: Int) -> String {
-        switch self {
-        case .entry: Wording.count(number, "entry", "entries")
-        case .record: Wording.count(number, "record")
-        case .claim: Wording.count(number, "claim")
-        case .zone: Wording.count(number, "zone")
-        case .signedZone: Wording.count(number, "signed zone")
-        case .network: Wording.count(number, "network")
-        case .guestEdit: Wording.count(number, "edited guest")
-        case .key: Wording.count(number, "key")
-        case .provider: Wording.count(number, "provider")
+                "a change of the settings waits for approval here",
+                remedy: "see pipamctl plan show, and approve or withdraw it")
         }
     }
 }

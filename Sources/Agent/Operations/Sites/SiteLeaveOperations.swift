@@ -29,7 +29,7 @@ struct SiteLeaveOperations: Sendable {
                 ? .conflict("this installation is a pipam of its own already", remedy: "")
                 : .conflict(
                     "\(site) is home, and cannot leave",
-                    remedy: "let the other sites leave, or remove them with pipamctl site remove")
+                    remedy: "make another site home first, with pipamctl site set-home NAME")
         }
         try cluster.requireNoSwitch(from: membership.cluster)
         let isHomeThere = await store.lead.leader != nil && !cluster.wasRemoved

@@ -31,6 +31,7 @@ struct SiteOperations: Sendable {
                 site.isHome = id == state.sites.home
                 site.isOwn = id == own
                 site.hosts = state.members(at: id).filter { $0.successor == nil }.map(\.host.name)
+                site.voters = state.members(at: id).count(where: \.isVoter)
                 site.guests = state.guests.count {
                     $0.key.site == id && $0.value.goneAtSeconds == nil
                 }
@@ -39,10 +40,11 @@ struct SiteOperations: Sendable {
                 return site
             }
         }
-        return SiteListAnswer(
+        var answer = SiteListAnswer(
             index: await store.read(\.index), time: now, sites: sites,
-            proposedName: sites.isEmpty ? proposedName.name : nil
-        )
+            proposedName: sites.isEmpty ? proposedName.name : nil)
+        answer.firstSite = await store.read(\.sites.first).key
+        return answer
     }
 
     /// The name of this Proxmox cluster or lone host, if that can name a site.
@@ -133,7 +135,13 @@ struct SiteOperations: Sendable {
         let site = try await store.site(named: request.site)
         guard await store.read(\.sites.home) != site else {
             throw .conflict(
-                "\(site) is home, and cannot be removed", remedy: "remove the other sites instead")
+                "\(site) is home, and cannot be removed",
+                remedy: "make another site home first, with pipamctl site set-home NAME")
+        }
+        guard await store.read({ !$0.members(at: site).contains(where: \.isVoter) }) else {
+            throw .unavailable(
+                "\(site) still has votes from when it was home",
+                remedy: "try again when pipamctl cluster status shows none")
         }
         let answer = SiteRemoveAnswer(of: site, in: await store.state)
         guard !request.dryRun else { return answer }
@@ -148,7 +156,7 @@ extension SiteRemoveAnswer {
     fileprivate init(of site: SiteID, in state: ReplicatedState) {
         self.init(site: site.name)
         let own = state.guests(at: site)
-        let former = state.formerDomains(of: site).flatMap(state.staticSets(in:)).map(\.key.owner)
+        let former = Set(state.formerNames(of: site).map(\.owner))
         let all = own.flatMap(state.publishedNames).sorted() + former.sorted()
         hosts = state.members(at: site).map(\.host.name)
         guests = own.count

@@ -166,6 +166,7 @@ package struct EventFeed: Sendable {
         case .mute(let all):
             [(all.contains(where: \.isMuted) ? "problem muted" : "problem unmuted", nil)]
         case .resolver(let edit): [("\(edit.subject) changed", nil)]
+        case .move(let move): [("guest moved from \(move.source)", move.target.vmid)]
         case .undo: [("a change undone", nil)]
         case .forget(let ids): each(ids.map(\.vmid), "guest forgotten", "guests forgotten")
         }

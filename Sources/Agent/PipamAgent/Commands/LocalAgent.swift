@@ -119,14 +119,14 @@ struct LocalAgent: Sendable {
         guard let cluster = runtime.current?.cluster else {
             preconditionFailure("a runtime is ready once it has a cluster")
         }
-        let (marks, interim) = await stateStore.read {
-            ($0.markingCluster ?? cluster, $0.interimCluster)
+        let (marks, former) = await stateStore.read {
+            ($0.markingCluster ?? cluster, $0.formerClusters)
         }
         let parts = PartStatus(startedSeconds: WallClock.nowSeconds())
         let reconcilers = Reconcilers()
         reconcilers.replace(
             with: try loaded.configuration.makeReconcilers(
-                cluster: marks, interim: interim, stateStore: stateStore
+                cluster: marks, former: former, stateStore: stateStore
             ) {
                 report, request in
                 parts.update {

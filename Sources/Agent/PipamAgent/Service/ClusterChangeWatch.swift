@@ -6,6 +6,7 @@ import Monitor
 import NodeEnrolment
 import Problems
 import ServiceLifecycle
+import StateStorage
 import Threads
 
 /// Ends the agent once its host has joined a Proxmox cluster that has a pipam cluster already,
@@ -34,6 +35,13 @@ struct ClusterChangeWatch: Service {
         {
             throw ClusterChanged(cluster: next, isBySite: true)
         }
+        if cluster.stateStore.site != .lone, let own = cluster.current?.cluster,
+            let place = ClusterDirectory.configured(configuration.cluster.directory),
+            let data = try? DataDirectory.open(configuration.dataDirectory),
+            let site = FormerCluster.otherSite(of: data, in: place)
+        {
+            throw ClusterChanged(cluster: own, otherSite: site)
+        }
         guard let own = cluster.current?.cluster,
             let named = FormerCluster.sharedClusterID(for: configuration), named != own,
             let place = ClusterDirectory.configured(configuration.cluster.directory)
@@ -52,9 +60,15 @@ struct ClusterChangeWatch: Service {
 struct ClusterChanged: Error, CustomStringConvertible {
     let cluster: ClusterID
     var isBySite = false
+    /// The site of the same cluster that the host has come to.
+    var otherSite: String?
 
     var description: String {
-        isBySite
+        if let otherSite {
+            return "this host has joined the Proxmox cluster of the site \(otherSite); it becomes "
+                + "a member there at the next start, after pipam enroll"
+        }
+        return isBySite
             ? """
             this site has changed to the cluster \(cluster); the agent ends, and joins that \
             when it is started again

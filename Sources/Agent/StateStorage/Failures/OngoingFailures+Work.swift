@@ -23,9 +23,9 @@ extension OngoingFailures {
         var need: Need? {
             switch self {
             case .proposing, .sharingSecrets, .servingSignedZones, .reportingMember,
-                .reportingOwnGuests, .reviewingGuests:
+                .reportingOwnGuests, .reviewingGuests, .readingOtherGuests, .reportingOtherGuests:
                 .quorum
-            case .readingOtherGuests, .reportingOtherGuests, .leading, .changingMembers,
+            case .leading, .changingMembers,
                 .proposingSettings, .removingAddresses, .restoringAddresses:
                 .lead
             case .writingHistory, .writingSnapshots, .keepingRoster, .keepingSettings,

@@ -86,6 +86,7 @@ extension AppliedStep {
         case .reserveAddress(let reservation, _): "asked for by \(reservation.requester)"
         case .keyed(.update(let update)): "update with key \(update.keyName)"
         case .freeAddress: "host removed"
+        case .edit(.move) where command.author == nil: "guest migrated"
         case .settleSettings, .approve, .releaseBrake, .pausePublishing, .reportSDN, .reportMember,
             .requestJoin, .allowReplacement, .claim, .settleClaim, .editRecords, .stageRecords,
             .importZone, .removeZone, .reverseZone, .publishZone, .unsignZone, .keepSecret,

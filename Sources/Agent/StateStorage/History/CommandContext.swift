@@ -64,6 +64,7 @@ struct CommandContext: Sendable {
             capture(
                 reports.compactMap { state.guest(numbered: $0.guest.id.vmid)?.guest.id }, in: state)
         case .edit(.guest(let edit)): capture([edit.guest], in: state)
+        case .edit(.move(let move)): capture([move.source], in: state)
         case .reportGone(let ids), .edit(.forget(let ids)): capture(ids, in: state)
         case .keyed(.update(let update)): covered = update.coveredSets(in: state)
         case .hideGuest(let hiding): capture([hiding.guest], in: state)

@@ -10,6 +10,7 @@ extension EditStep {
     var editedGuest: GuestID? {
         switch self {
         case .overrides(let id, _, _), .hiding(let id, _, _): id
+        case .move(let move): move.taker
         default: nil
         }
     }
@@ -39,6 +40,10 @@ extension EditStep {
                 origin, .init(to == nil ? .guestShown : .guestHidden), "guest \(id.vmid)",
                 from: [from == nil ? "shown" : "hidden"],
                 to: [to == nil ? "shown" : "hidden"], guest: id.vmid)
+        case .move(let move):
+            return HistoryItem(
+                origin, .init(.guestMoved, key: "\(move.giver)"), "guest \(move.taker)",
+                to: ["moved from \(move.giver)"], guest: move.taker.vmid)
         case .muting(let muting):
             return HistoryItem(
                 origin, .init(.muting, key: muting.key.code, part: muting.key.subject),

@@ -98,8 +98,10 @@ extension GuestReconciler {
         let name = name
         return await stateStore.read { state in
             let ledger = state.ipamLedgers[name]
+            var planRequest = state.ipamPlanRequest
+            planRequest.pass(from: ledger?.predecessors ?? [:])
             return Work(
-                term: term, index: state.index, planRequest: state.ipamPlanRequest,
+                term: term, index: state.index, planRequest: planRequest,
                 pending: ledger?.pending ?? [:], isApproved: state.isApproved(ipamServer: name),
                 brake: state.settings.brake,
                 recent: ledger?.zone.recentCount(atSeconds: WallClock.nowSeconds()) ?? 0)

@@ -39,7 +39,7 @@ package struct ProviderTrial {
         self.state = state
         provider =
             configuration.providers.prepared(
-                cluster: state.markingCluster ?? .placeholder, interim: state.interimCluster,
+                cluster: state.markingCluster ?? .placeholder, former: state.formerClusters,
                 caFile: caFile)[name]
     }
 

@@ -15,12 +15,12 @@ extension Configuration {
     /// to no server.
     ///
     /// - Parameter cluster: see `ReplicatedState.markingCluster`.
-    /// - Parameter interim: see `ReplicatedState.interimCluster`.
+    /// - Parameter former: see `ReplicatedState.formerClusters`.
     package func makeReconcilers(
-        cluster: ClusterID, interim: ClusterID? = nil, stateStore: StateStore,
+        cluster: ClusterID, former: FormerClusters = FormerClusters(), stateStore: StateStore,
         onReport: @escaping PublishingListener
     ) throws -> [(any Reconciler, ReconcilerLoop.Schedule)] {
-        let providers = providers.prepared(cluster: cluster, interim: interim)
+        let providers = providers.prepared(cluster: cluster, former: former)
         return try providers.dns.map {
             (try $0.makeReconciler(stateStore, onReport: onReport), schedule(delay: $0.delay))
         }
@@ -31,9 +31,9 @@ extension Configuration {
 
     /// Creates the clients of the IPAM servers for claims, without connecting.
     package func makeAddressServers(
-        cluster: ClusterID, interim: ClusterID?, stateStore: StateStore
+        cluster: ClusterID, former: FormerClusters, stateStore: StateStore
     ) throws -> [AddressServers.Entry] {
-        try providers.prepared(cluster: cluster, interim: interim).ipam.map {
+        try providers.prepared(cluster: cluster, former: former).ipam.map {
             try $0.makeAddressServer(stateStore)
         }
     }
@@ -48,7 +48,9 @@ extension ConfiguredProviders {
     /// their CAs.
     ///
     /// - Parameter caFile: the file to read in place of each `ca_file`.
-    package func prepared(cluster: ClusterID, interim: ClusterID?, caFile: String? = nil) -> Self {
+    package func prepared(
+        cluster: ClusterID, former: FormerClusters = FormerClusters(), caFile: String? = nil
+    ) -> Self {
         var prepared = self
         for index in all.indices {
             if var secured = all[index] as? any HTTPSDescriptor {
@@ -57,7 +59,7 @@ extension ConfiguredProviders {
                 prepared.all[index] = secured
             }
             prepared.all[index].cluster = cluster
-            prepared.all[index].interim = interim
+            prepared.all[index].former = former
         }
         return prepared
     }

@@ -16,6 +16,18 @@ extension UpdateKey {
         sealedSecret = try secrets.seal(RandomOctets.make(32), for: purpose)
     }
 
+    /// Encrypts a secret for this key.
+    package func sealing(_ secret: [UInt8], with secrets: SecretStore) throws(SecretError)
+        -> [UInt8]
+    {
+        try secrets.seal(secret, for: purpose)
+    }
+
+    /// What shows whether two keys have the same secret, and gives nothing of it away.
+    package func fingerprint(by secrets: SecretStore) throws(SecretError) -> [UInt8] {
+        MessageCode.make(over: Array(purpose.utf8), secret: try secret(from: secrets))
+    }
+
     /// Decrypts the key's TSIG secret.
     package func secret(from secrets: SecretStore) throws(SecretError) -> [UInt8] {
         try secrets.open(sealedSecret, for: purpose)
@@ -25,7 +37,7 @@ extension UpdateKey {
     package func secret(
         from secrets: SecretStore, sealedWith others: SecretStore
     ) throws(SecretError) -> [UInt8] {
-        try others.seal(try secret(from: secrets), for: purpose)
+        try sealing(try secret(from: secrets), with: others)
     }
 
     /// The TSIG key with its secret decrypted; `nil` while this host cannot decrypt it.

@@ -44,7 +44,7 @@ extension ReplicatedState {
             }
             return DuplicateAddress(subject: .address(conflict.address), holders: holders)
         }
-        let macs = guestIndex.byMAC.filter { $0.value.count > 1 }.sorted { $0.key < $1.key }
+        let macs = guestIndex.sharedMACs.sorted().map { ($0, guestIndex.byMAC[$0] ?? []) }
         return macs.compactMap(duplicate) + addresses
     }
 
@@ -52,7 +52,9 @@ extension ReplicatedState {
     /// templates, which never run, and NICs missing from the Proxmox configuration, which may be on
     /// a guest's internal network.
     private func duplicate(of mac: MACAddress, among ids: Set<GuestID>) -> DuplicateAddress? {
-        let existing = ids.compactMap { guests[$0] }.filter { $0.goneAtSeconds == nil }
+        let existing = ids.compactMap { guests[$0] }.filter {
+            $0.goneAtSeconds == nil && !$0.isDouble
+        }
         let holders = existing.map(\.guest).filter { !$0.isTemplate }.flatMap { guest in
             guest.interfaces.filter { $0.mac == mac && !$0.isOtherNIC }.map {
                 DuplicateHolder(

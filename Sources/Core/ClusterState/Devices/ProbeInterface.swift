@@ -28,6 +28,8 @@ package struct ProbeInterface: Hashable, Sendable {
         case .guest(_, let host, _, _): if let own = hosts[host] { hosts = [host: own] }
         case .claim, nil: break
         }
+        // A host in a separate network with that prefix would ask the wrong link.
+        hosts = hosts.filter { state.scoped(address.address, on: $0.key) == address }
         return hosts.compactMapValues { host in
             host.links.flatMap { link in link.addresses.map { Self(link: link.name, own: $0) } }
                 .first { $0.reaches(address) }

@@ -5,6 +5,7 @@ package import Zones
 /// A change that the operator asks for. It is made as a whole or not at all.
 package enum Edit: Hashable, Sendable {
     case guest(GuestEdit)
+    case move(GuestMove)
     case entries(EntryEdit)
     /// Take back the revision of this order.
     case undo(order: UInt64)
@@ -18,6 +19,7 @@ package enum Edit: Hashable, Sendable {
     package func changesAnything(in state: ReplicatedState) throws(Refusal) -> Bool {
         switch self {
         case .guest(let edit): try EditPlan(edit, in: state).changesAnything
+        case .move(let move): try !move.steps(in: state).isEmpty
         case .entries(let edit):
             try EditPlan(edit, in: state).changesAnything || !edit.networks.isEmpty
         case .undo(let order): state.revision(order: order)?.isUndone != true
@@ -110,6 +112,7 @@ package enum EditStep: Hashable, Sendable {
     case overrides(GuestID, from: GuestOverrides, to: GuestOverrides)
     /// The texts are the comments of the hiding; `nil` for a guest that is shown.
     case hiding(GuestID, from: String?, to: String?)
+    case move(GuestMove)
     case muting(Muting)
     case resolver(ResolverEdit)
     case network(NetworkChange)
@@ -125,6 +128,7 @@ package enum EditStep: Hashable, Sendable {
         case .entry(let address, let from, let to): .entry(address, from: to, to: from)
         case .overrides(let id, let from, let to): .overrides(id, from: to, to: from)
         case .hiding(let id, let from, let to): .hiding(id, from: to, to: from)
+        case .move(let move): .move(move.reversed)
         case .muting(let muting): .muting(muting.reversed)
         case .resolver(let edit): .resolver(edit.reversed)
         case .network(let change): .network(NetworkChange(from: change.new, to: change.former))
@@ -147,6 +151,7 @@ package enum EditStep: Hashable, Sendable {
         case .record(let place, _, _): .record(place)
         case .entry(let address, _, _): .entry(address)
         case .overrides(let id, _, _), .hiding(let id, _, _): .guest(vmid: id.vmid)
+        case .move(let move): .guest(vmid: move.target.vmid)
         case .muting(let muting): .problem("\(muting.key)")
         case .resolver(let edit): .resolver(edit.subject)
         case .network(let change): .network(change.name)

@@ -13,6 +13,7 @@ extension ReplicatedState {
             case .entries(let edit):
                 lastSteps = try EditPlan(edit, in: self).steps
                 removeTemporaryClaim(of: edit)
+            case .move(let move): lastSteps = try move.steps(in: self)
             case .mute(let mutings): lastSteps = try Muting.steps(mutings, in: self)
             case .resolver(let edit): lastSteps = try edit.steps(in: resolvers)
             case .undo(let order): return try undo(order, by: node)
@@ -101,7 +102,10 @@ extension ReplicatedState {
                 // A guest there may share the entry's name.
                 markPendingForIPAM(guests(using: address))
             case .overrides(let id, _, let new):
-                guard var entry = guests[id] else { continue }
+                guard var entry = guests[id] else {
+                    editDestroyed(id) { $0.overrides = new }
+                    continue
+                }
                 let aliases = Set(entry.assignedAliases(in: self))
                 entry.update(entry.reported, new)
                 for name in aliases.symmetricDifference(entry.assignedAliases(in: self)) {
@@ -112,6 +116,9 @@ extension ReplicatedState {
                 deriveClaims(entry, atSeconds: clockSeconds)
                 zones.followOperator()
                 markPendingForIPAM([id])
+            case .move(let move): apply(move)
+            case .hiding(let id, _, let comment) where guests[id] == nil:
+                editDestroyed(id) { $0.hiding = comment }
             case .hiding(let id, _, let comment):
                 _ = apply(GuestHiding(id, isHidden: comment != nil, comment: comment ?? ""))
             case .muting(let muting): mutes[muting.key] = muting.isMuted

@@ -71,6 +71,8 @@ struct UndoCheck {
                 ? .unknownKey(name: step.keyName) : .changedSince(.record(StaticKey(step.key)))
         }
         if let refusal = state.quotaRefusal(of: undo.steps) { throw refusal }
+        // What a move gives back is still its target's.
+        if case .move? = steps.first { return .steps(undo) }
         try checkForNewHolders(of: undo.steps)
         return networks.isEmpty ? .steps(undo) : .imported(undo, networks)
     }
@@ -109,6 +111,9 @@ struct UndoCheck {
     /// Whether the object of an undo step is still as the revision left it.
     private func isUnchangedSince(_ step: EditStep) -> Bool {
         switch step {
+        case .move(let move): move.canBeUndone(in: state)
+        case .overrides(let id, _, _) where isDestroyedSource(id): true
+        case .hiding(let id, _, _) where isDestroyedSource(id): true
         case .record(let key, let present, _): state.record(at: key) == present
         case .entry(let address, let present, _): state.entries.all[address] == present
         case .overrides(let id, let present, _): state.guests[id]?.guest.overrides == present
@@ -122,6 +127,12 @@ struct UndoCheck {
             state.configuredSettings.addedNetwork(changedBy: change) == change.former
         case .keyed, .zone: true
         }
+    }
+
+    /// Whether the revision has moved a guest that was destroyed since.
+    private func isDestroyedSource(_ id: GuestID) -> Bool {
+        guard case .move(let move)? = revision.steps.first else { return false }
+        return move.source == id && state.guests[id] == nil
     }
 
     /// Throws if somebody has got a name or an address since, which the steps would give back.

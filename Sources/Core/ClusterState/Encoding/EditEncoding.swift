@@ -33,14 +33,14 @@ extension GuestOverrides {
 }
 
 extension ScopedAddress {
-    fileprivate init(_ message: MessageScopedAddress) throws(ClusterStateError) {
+    init(_ message: MessageScopedAddress) throws(ClusterStateError) {
         self.init(
             try FieldReading.address(message.address, "scoped_address.address"),
             in: try FieldReading.routingDomain(
                 message.routingDomain, "scoped_address.routing_domain"))
     }
 
-    fileprivate var message: MessageScopedAddress {
+    var message: MessageScopedAddress {
         .with {
             $0.address = address.description
             $0.routingDomain = routingDomain.fieldText
@@ -130,6 +130,7 @@ extension Edit {
             self = .entries(edit)
         case .mute(let list): self = .mute(try list.mutings.map(Muting.init))
         case .resolver(let edit): self = .resolver(try ResolverEdit(edit))
+        case .move(let move): self = .move(try GuestMove(move))
         case .undo(let order): self = .undo(order: order)
         case .forget(let list): self = .forget(try list.guests.map(GuestID.init))
         case nil: throw .unknownCommand
@@ -158,6 +159,7 @@ extension Edit {
             message.replaces = edit.replaces
         case .mute(let mutings): message.mute.mutings = mutings.map(\.message)
         case .resolver(let edit): message.resolver = edit.message
+        case .move(let move): message.move = move.message
         case .undo(let order): message.undo = order
         case .forget(let ids): message.forget.guests = ids.map(\.message)
         }
@@ -203,6 +205,7 @@ extension EditStep {
                 to: step.hasNew ? step.new : nil)
         case .muting(let muting): self = .muting(try Muting(muting))
         case .resolver(let edit): self = .resolver(try ResolverEdit(edit))
+        case .move(let move): self = .move(try GuestMove(move))
         case .network(let change): self = .network(try NetworkChange(change))
         case .zone(let apex): self = .zone(try FieldReading.name(apex, "revision.zone"))
         case .rights(let step):
@@ -236,6 +239,7 @@ extension EditStep {
             if let former { message.hiding.former = former }
             if let new { message.hiding.new = new }
         case .muting(let muting): message.muting = muting.message
+        case .move(let move): message.move = move.message
         case .resolver(let edit): message.resolver = edit.message
         case .network(let change): message.network = change.message
         case .zone(let apex): message.zone = apex.description

@@ -19,6 +19,12 @@ extension GuestEntry {
         derivedAtSeconds = message.derivedAtSeconds
         isHostNameTaken = message.isHostNameTaken
         yieldedNames = Set(try FieldReading.names(message.yieldedNames, "guest.yielded_names"))
+        borrowedNames = Set(try FieldReading.names(message.borrowedNames, "guest.borrowed_names"))
+        movedTo = message.hasMovedTo ? try GuestID(message.movedTo) : nil
+        arrival = Arrival(
+            newUntilSeconds: message.hasNewUntilSeconds ? message.newUntilSeconds : nil,
+            isUnderWay: message.isArriving,
+            source: message.hasArrivesFrom ? try GuestID(message.arrivesFrom) : nil)
         isNamedByUpgrade = message.isNamedByUpgrade
         reassignedLabels = Set(message.cededLabels)
         if message.hasPast { history = try GuestHistory(message.past) }
@@ -39,6 +45,11 @@ extension GuestEntry {
         message.derivedAtSeconds = derivedAtSeconds
         message.isHostNameTaken = isHostNameTaken
         message.yieldedNames = yieldedNames.sorted().map(\.description)
+        message.borrowedNames = borrowedNames.sorted().map(\.description)
+        if let movedTo { message.movedTo = movedTo.message }
+        if let seconds = arrival.newUntilSeconds { message.newUntilSeconds = seconds }
+        message.isArriving = arrival.isUnderWay
+        if let source = arrival.source { message.arrivesFrom = source.message }
         message.isNamedByUpgrade = isNamedByUpgrade
         message.cededLabels = reassignedLabels.sorted()
         if history != GuestHistory() { message.past = history.message }

@@ -33,6 +33,7 @@ extension IPAMLedger {
                 var message = MessageGuestLedger.Owed()
                 message.guest = id.message
                 message.index = index
+                if let predecessor = predecessors[id] { message.predecessor = predecessor.message }
                 return message
             }
             return .guestLedger(message)
@@ -61,7 +62,9 @@ extension ReplicatedState {
             message.hasApprovedAtSeconds ? message.approvedAtSeconds : nil
         ledger.zone.brakeWindow = Brake.Window(message.recent)
         for pending in message.owed {
-            ledger.markPending(try GuestID(pending.guest), since: pending.index)
+            ledger.restore(
+                try GuestID(pending.guest), since: pending.index,
+                after: pending.hasPredecessor ? try GuestID(pending.predecessor) : nil)
         }
         if message.isFormer {
             formerIPAMLedgers[message.name] = ledger

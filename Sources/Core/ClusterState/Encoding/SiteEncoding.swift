@@ -17,7 +17,11 @@ extension SiteAddition {
         homeAuthorities = message.homeAuthorities
         content = try SiteContent(message.content)
         networks = try message.networks.map(NetworkChange.init)
+        networkNames = try .init(message.networkNames)
         separatePorts = message.separatePorts
+        formerNamesEndSeconds = message.formerNamesEndSeconds
+        stage = message.stage
+        parts = message.parts
     }
 
     var message: MessageAddSite {
@@ -27,7 +31,33 @@ extension SiteAddition {
             $0.homeAuthorities = homeAuthorities
             $0.content = content.message
             $0.networks = networks.map(\.message)
+            $0.networkNames = networkNames.messages
             $0.separatePorts = separatePorts
+            $0.formerNamesEndSeconds = formerNamesEndSeconds
+            $0.stage = stage
+            $0.parts = parts
+        }
+    }
+}
+
+extension [String: ClaimPool] {
+    fileprivate init(_ messages: [MessageNetworkName]) throws(ClusterStateError) {
+        self.init()
+        for message in messages {
+            self[message.name] = ClaimPool(
+                try FieldReading.require(CIDR(message.prefix), "network_name.prefix"),
+                in: try FieldReading.routingDomain(
+                    message.routingDomain, "network_name.routing_domain"))
+        }
+    }
+
+    fileprivate var messages: [MessageNetworkName] {
+        sorted { $0.key < $1.key }.map { name, pool in
+            .with {
+                $0.name = name
+                $0.prefix = pool.subnet.description
+                $0.routingDomain = pool.routingDomain.fieldText
+            }
         }
     }
 }
@@ -46,16 +76,12 @@ extension SiteContent {
         self.init()
         authorities = message.authorities
         rules = try SiteRules(message.rules)
-        hosts = try message.hosts.map(Host.init)
-        guests = try message.guests.map(GuestReport.init)
     }
 
     fileprivate var message: MessageSiteContent {
         .with {
             $0.authorities = authorities
             $0.rules = rules.message(for: .lone)
-            $0.hosts = hosts.map(\.message)
-            $0.guests = guests.map(\.message)
         }
     }
 }
@@ -87,6 +113,7 @@ extension SiteChange {
         let site = try SiteID(field: message.site, "change_site.site")
         switch message.change {
         case .remove: self = .remove(site)
+        case .makeHome: self = .makeHome(site)
         case .rules(let rules): self = .rules(site, try SiteRules(rules))
         case .logins(let number): self = .logins(site, try Site.Logins(field: number))
         case .attendance(let attendance): self = .attendance(site, SiteAttendance(attendance))
@@ -101,6 +128,7 @@ extension SiteChange {
         message.change =
             switch self {
             case .remove: .remove(true)
+            case .makeHome: .makeHome(true)
             case .rules(_, let rules): .rules(rules.message(for: .lone))
             case .logins(_, let logins): .logins(logins.rawValue)
             case .attendance(_, let attendance): .attendance(attendance.message)
@@ -141,7 +169,9 @@ extension Site {
             authorities: message.authorities, logins: try Logins(field: message.logins),
             attendance: SiteAttendance(message.attendance), separatePorts: message.separatePorts,
             routingDomain: try FieldReading.routingDomain(
-                message.routingDomain, "site.routing_domain"))
+                message.routingDomain, "site.routing_domain"),
+            formerClusters: message.formerClusters.map(ClusterID.init),
+            networkNames: try .init(message.networkNames))
     }
 
     fileprivate var message: MessageSiteDetails {
@@ -151,6 +181,8 @@ extension Site {
             $0.attendance = attendance.message
             $0.separatePorts = separatePorts
             $0.routingDomain = routingDomain.fieldText
+            $0.formerClusters = formerClusters.map(\.message)
+            $0.networkNames = networkNames.messages
         }
     }
 }
@@ -165,6 +197,10 @@ extension SiteTable {
             formerHome = try FieldReading.require(SiteID(header.firstSite), "snapshot.first_site")
         }
         formerAuthorities = header.formerAuthorities
+        for removed in header.removedClusters {
+            let site = try FieldReading.require(SiteID(removed.site), "snapshot.removed_clusters")
+            removedClusters.append(RemovedCluster(id: ClusterID(removed.cluster), site: site))
+        }
         closedUntilSeconds = header.closedUntilSeconds
     }
 
@@ -173,6 +209,12 @@ extension SiteTable {
         if homeDetails != Site() { header.homeDetails = homeDetails.message }
         if let formerHome { header.firstSite = formerHome.name }
         header.formerAuthorities = formerAuthorities
+        header.removedClusters = removedClusters.map { removed in
+            .with {
+                $0.cluster = removed.id.message
+                $0.site = removed.site.name
+            }
+        }
         header.closedUntilSeconds = closedUntilSeconds
     }
 }

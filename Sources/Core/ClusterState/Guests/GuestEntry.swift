@@ -49,6 +49,12 @@ package struct GuestEntry: Hashable, Sendable {
     var isHostNameTaken = false
     /// The names that it would have, but that another site had first.
     var yieldedNames: Set<DomainName> = []
+    /// The names that it has while their guest at another site, whose copy it is, does not run.
+    var borrowedNames: Set<DomainName> = []
+    /// The guest that has taken its place. It claims nothing then, until it is started again.
+    package internal(set) var movedTo: GuestID?
+    /// Whether it comes from another site by a migration.
+    var arrival = Arrival()
     /// Whether its site has been silent for so long that nobody knows if it runs. This is not
     /// stored in snapshots.
     var isSiteAway = false
@@ -164,7 +170,9 @@ package struct GuestEntry: Hashable, Sendable {
 
     /// What the guest claims, before the claims of other guests are considered.
     func publication(under policy: NamingPolicy, _ rules: DerivationRules) -> Publication {
-        if let hiding { return Publication(hidden: hiding.comment) }
+        if let movedTo { return Publication(withheld: .moved(to: movedTo.vmid)) }
+        if arrival.source != nil { return Publication(withheld: .inTransition(lock: Arrival.lock)) }
+        if let hiding { return Publication(withheld: .hidden(comment: hiding.comment)) }
         return Naming.publication(
             of: guestWithLastName, under: policy, by: rules, nowSeconds: derivedAtSeconds,
             firstSeen: { addressStamps[$0]?.seconds ?? derivedAtSeconds },
@@ -210,11 +218,14 @@ package struct GuestEntry: Hashable, Sendable {
             history.expire(for: guest, keepsNames: false, atSeconds: nowSeconds)
         }
         let presence = presence
+        if !borrowedNames.isEmpty { borrowedNames.formIntersection(nameStamps.keys) }
         return publication.claims.map { claim in
-            StampedClaim(
+            var stamped = StampedClaim(
                 claim, nameOrder: nameStamps[claim.name]?.order ?? order,
                 addressOrder: claim.address.flatMap { addressStamps[$0]?.order } ?? 0,
                 presence: presence, isAssigned: publication.assignedNames.contains(claim.name))
+            stamped.isBorrowed = borrowedNames.contains(claim.name)
+            return stamped
         }
     }
 

@@ -17,6 +17,10 @@ package struct GuestIndex: Sendable {
     private(set) var byDormantLabel: [String: Set<GuestID>] = [:]
     /// The names that may have passed to another site in this command, though no claim has changed.
     var doubtedNames: Set<DomainName> = []
+    /// The guests that come from a guest of another site by a migration, each with that one.
+    private(set) var arrivals: [GuestID: GuestID] = [:]
+    /// The MAC addresses that several guests have.
+    private(set) var sharedMACs: Set<MACAddress> = []
     /// The guests that are not `GuestEntry.isOrdinary`.
     var unusual: Set<GuestID> = []
     /// How many guests exist and run.
@@ -43,6 +47,7 @@ package struct GuestIndex: Sendable {
             }
         }
         if id.site != .lone { replaceKeptNames(of: former, with: entry, as: id) }
+        if former?.arrival != entry?.arrival { arrivals[id] = entry?.arrival.source }
         if former?.guest.name != entry?.guest.name {
             if let name = former?.guest.name { byLabel.remove(id, at: Guest.label(of: name)) }
             if let name = entry?.guest.name {
@@ -50,9 +55,13 @@ package struct GuestIndex: Sendable {
             }
         }
         guard former?.guest.interfaces != entry?.guest.interfaces else { return }
-        for mac in former?.guest.interfaces.compactMap(\.mac) ?? [] { byMAC.remove(id, at: mac) }
+        for mac in former?.guest.interfaces.compactMap(\.mac) ?? [] {
+            byMAC.remove(id, at: mac)
+            if (byMAC[mac]?.count ?? 0) < 2 { sharedMACs.remove(mac) }
+        }
         for mac in entry?.guest.interfaces.compactMap(\.mac) ?? [] {
             byMAC[mac, default: []].insert(id)
+            if (byMAC[mac]?.count ?? 0) > 1 { sharedMACs.insert(mac) }
         }
     }
 

@@ -11,7 +11,7 @@ package struct MissingName: Hashable, Sendable {
         case unmapped
         /// The address that it was heard to use does not count.
         case refused
-        /// It is booting, which is no problem yet.
+        /// It is booting or comes from another site, which is no problem yet.
         case booting
         case noDHCPAnswer
         case noAgent, agentNotRunning, locked, noAddress, noUsableName
@@ -50,6 +50,9 @@ extension ReplicatedState {
         let reasons = status.findings.map(\.reason)
         let first = { (kind: Withholding.Kind) in reasons.first { $0.kind == kind } }
         if let reason = first(.chosen) { return MissingName(cause: .chosen, reason: reason) }
+        if entry.arrival.source != nil, let reason = reasons.first {
+            return MissingName(cause: .booting, reason: reason)
+        }
         if first(.skipped) == nil,
             let refused = validator.refusedAddress(of: entry.guest, isNamed: false)
         {
@@ -137,7 +140,7 @@ extension Withholding {
 
     fileprivate var kind: Kind {
         switch self {
-        case .template, .ignored, .leftOut, .hidden, .stopped, .destroyed: .chosen
+        case .template, .ignored, .leftOut, .hidden, .moved, .stopped, .destroyed: .chosen
         case .skipped, .unnamedNetwork, .notPrimary: .skipped
         case .nameHeld, .addressHeld, .seenOnSeveralGuests, .staticName, .reserved, .nameFull:
             .taken

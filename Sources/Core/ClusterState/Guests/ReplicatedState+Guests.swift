@@ -50,11 +50,10 @@ extension ReplicatedState {
             rules.replay.awaitsRestoredGuests && before?.isRestored(as: report.guest) == true
         let isSameGuest = isRestored || before?.guest.id == id && entry.goneAtSeconds == nil
         let overrides = (isSameGuest ? before?.guest.overrides : nil) ?? GuestOverrides()
-        if !isSameGuest { orphanAliases(of: id) }
-        if isRestored, let before {
-            entry.hiding = before.hiding
-            entry.reassignedLabels = before.reassignedLabels
-        }
+        let isNew = !isSameGuest || before?.goneAtSeconds != nil
+        if !isSameGuest { remember(id) }
+        if isNew { entry.movedTo = nil }
+        if isRestored, let before { restore(&entry, from: before) }
         for key in muted where isSameGuest || before == nil { mutes[key] = true }
         let former = entry.guest
         let used = hasIPAMServers ? entry.usedAddresses : []
@@ -63,6 +62,11 @@ extension ReplicatedState {
             reported, after: entry.reported, atSeconds: clockSeconds)
         entry.update(reported, overrides)
         entry.releaseDormantNames(ifRenamedFrom: former)
+        if former.runState == .stopped, reported.runState == .running { entry.movedTo = nil }
+        if !sites.others.isEmpty {
+            entry.arrival.follow(
+                reported, after: isNew ? nil : former, atSeconds: clockSeconds)
+        }
         entry.goneAtSeconds = nil
         entry.awaitedUntilSeconds = nil
         if former.stoppedAtSeconds == nil, let stop = entry.guest.stoppedAtSeconds {
@@ -89,10 +93,21 @@ extension ReplicatedState {
             recordAddressesBehind(guest: entry.guest, after: former)
             removeOutdatedSightings(of: entry.guest)
         }
+        matchArrivals(with: id)
         markFailoversFromStoppedGuests(involving: id)
         guard case .observed = report.addresses else { return }
         markLostFloatingIPv6(from: id)
         markLostFloatingAddresses(from: id)
+    }
+
+    /// A guest that is restored under its VMID is the same one, and was not destroyed.
+    private mutating func restore(_ entry: inout GuestEntry, from before: GuestEntry) {
+        let former = before.guest.id
+        if former != entry.guest.id, rules.movesGuests, destroyedGuests.last?.id == former {
+            destroyedGuests.removeLast()
+        }
+        entry.hiding = before.hiding
+        entry.reassignedLabels = before.reassignedLabels
     }
 
     private var hasIPAMServers: Bool { !settings.ipamServers.isEmpty }
@@ -115,13 +130,13 @@ extension ReplicatedState {
         }
     }
 
-    private mutating func orphanAliases(of id: GuestID) {
-        let orphans = guests[id].flatMap { OrphanedAliases(of: $0, in: self) }
-        orphanedAliases.record(orphans)
+    /// Keeps what a destroyed guest leaves behind.
+    private mutating func remember(_ id: GuestID) {
+        destroyedGuests.record(guests[id].flatMap { DestroyedGuest(of: $0, in: self) })
     }
 
     mutating func remove(_ id: GuestID) {
-        orphanAliases(of: id)
+        remember(id)
         setGuest(nil, as: id)
         dueSeconds[id] = nil
         guestIndex.unusual.remove(id)
@@ -130,6 +145,7 @@ extension ReplicatedState {
             mutes.end(of: id.vmid)
         }
         setClaims([], of: id)
+        endArrivals(from: id)
     }
 
     /// Derives what a guest claims now, and gives the claims to the zones.
@@ -167,7 +183,7 @@ extension ReplicatedState {
             reportExpiriesToBrake(of: entry, after: former, in: claims)
             setClaims(claims, of: id, isMoved: isMoved)
             transferProvisionedRecords(to: entry.guest)
-            orphanedAliases.removeAliases(takenBy: entry)
+            destroyedGuests.removeAliases(takenBy: entry)
         }
         scheduleRecheck(id)
     }

@@ -5,7 +5,7 @@ extension Command.Body {
     /// it is refused before it gets into the log.
     package var level: UInt32 {
         switch self {
-        case .adopt, .addSite, .changeSite: Level.v090
+        case .adopt, .addSite, .changeSite, .edit(.move): Level.v090
         case .claim(let request) where request.chosen != nil: Level.v090
         case .settleTransfers(let verdicts, _) where !verdicts.lineages.isEmpty: Level.v090
         case .edit(.entries(let edit)) where !edit.networks.isEmpty: Level.v090

@@ -66,6 +66,31 @@ extension ClusterSettings {
         return file
     }
 
+    /// The settings that would be in force with another file, without the rules that are each
+    /// site's own, and with their lists in one order.
+    package func shared(under file: ClusterSettings) -> ClusterSettings {
+        var file = file
+        file.addedNetworks = addedNetworks
+        var shared = file.withAddedNetworksMerged
+        shared.naming.filter = GuestFilter()
+        shared.naming.selection.skipped = []
+        shared.naming.withdrawsStopped = false
+        shared.naming.usesHostNames = false
+        shared.naming.zones.sort()
+        shared.reverseNetworks = Set(shared.reverseNetworks).sorted()
+        shared.naming.mappings = shared.naming.mappings.map { mapping in
+            var plain = mapping
+            plain.networks.sort()
+            plain.trustsAll = false
+            plain.trustedPools = []
+            plain.trustedTags = []
+            // A public domain's filter is for the guests of all sites.
+            if !plain.isPublic { plain.filter = GuestFilter() }
+            return plain
+        }
+        return shared
+    }
+
     /// The network that a change is about, as these settings have it.
     package func addedNetwork(changedBy change: NetworkChange) -> AddedNetwork? {
         addedNetworks.first(where: change.concerns)

@@ -34,7 +34,14 @@ struct ConfiguredNetworks: Sendable {
         commands.merge(unmatched) { declaration, _ in declaration }
         let amendments = commands.mapValues(\.network).filter(\.value.isAmendment)
         for var network in settings.networks {
-            if let amendment = amendments[network.pool] { network.fill(from: amendment) }
+            if let amendment = amendments[network.pool] {
+                network.fill(from: amendment)
+                // A site that joins brings its own bridges to a network of home's file.
+                let own = network.bridges
+                network.bridges += amendment.bridges.filter {
+                    $0.contains(":") && !own.contains($0)
+                }
+            }
             all.append(network)
         }
         all += amendments.values.filter { sections[$0.pool] == nil }.sorted { $0.pool < $1.pool }

@@ -5,7 +5,7 @@ extension NetworkResolver {
     /// A resolver whose bridges, VLANs and gateways are those of one site.
     package func at(_ site: SiteID) -> NetworkResolver {
         var resolver = self
-        resolver.site = state.sites.others.isEmpty ? nil : site
+        resolver.site = state.sites.home == .lone ? nil : site
         return resolver
     }
 
@@ -21,15 +21,15 @@ extension NetworkResolver {
     package var sdnLayout: SDNLayout { state.sdn.layout(at: site ?? state.sites.home) }
 
     /// The bridges that a network names at a site, as that site's Proxmox calls them. The settings
-    /// have "lab:vmbr0", or "vmbr0" for the first site.
+    /// have "lab:vmbr0", or "vmbr0" for the first site, and for home once that one has gone.
     package func declaredBridges(of known: KnownNetwork, at site: SiteID) -> [String] {
-        guard !state.sites.others.isEmpty else { return known.network.bridges }
+        guard state.sites.home != .lone else { return known.network.bridges }
         guard known.origins[.bridge] != .sdn else {
             let layout = state.sdn.layout(at: site)
             return layout.subnets.map(layout.network).filter { $0.pool == known.network.pool }
                 .flatMap(\.bridges)
         }
-        return known.network.bridges.map { HostID($0, usual: state.sites.first) }
+        return known.network.bridges.map { HostID($0, usual: state.sites.ofBareBridges) }
             .filter { $0.site == site }.map(\.name)
     }
 

@@ -46,6 +46,7 @@ package struct NetworkResolver {
         }
         if let declared = table[pool] {
             known.fill(from: declared, .command)
+            known.network.bridges = declared.bridges
             if !declared.isAmendment { source = source ?? .command }
         }
         if source == nil, let own = file.foreman.first(where: { $0.pool == pool }) {
@@ -86,9 +87,22 @@ package struct NetworkResolver {
 
     package var names: Set<String> { Set(table.all.compactMap(\.name)) }
 
-    /// The network with this name.
+    /// The network with this name, or else one that had it at a site before that joined.
     package func pool(named name: String) -> ClaimPool? {
-        table.all.first { $0.name == name }?.pool
+        name == Site.unnamed ? nil : pools(everNamed: name).first
+    }
+
+    /// The network with this name, and those that had it at a site before that joined.
+    package func pools(everNamed name: String) -> [ClaimPool] {
+        [table.all.first { $0.name == name }?.pool].compactMap(\.self)
+            + state.sites.all.compactMap { state.sites[$0].networkNames[name] }
+    }
+
+    /// The network that was a site's only declared one before others came with another site.
+    package func defaultPool(at site: SiteID) -> ClaimPool? {
+        state.sites[site].networkNames[Site.unnamed].flatMap {
+            configured($0).isDeclared ? $0 : nil
+        }
     }
 
     private func undeclaredSource(of known: KnownNetwork) -> KnownNetwork.Origin {

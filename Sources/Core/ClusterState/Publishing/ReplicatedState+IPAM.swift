@@ -70,7 +70,7 @@ extension ReplicatedState {
             guard let pending = ipamLedgers[report.server]?.pending[id],
                 pending <= report.plannedAtIndex
             else { continue }
-            ipamLedgers[report.server]?.clear(id)
+            ipamLedgers[report.server]?.clear(id, at: index)
         }
         // What is already written to stays approved if automatic approval is turned off later.
         if settings.ipamServers[report.server]?.isAutomaticallyApproved ?? false {

@@ -15,9 +15,11 @@ extension ReplicatedState {
         var request = IPAMPlanRequest(.bringIntoStep, guests: ipamGuests)
         request.firstSite = sites.first
         request.sites = sites.all
-        for (id, entry) in guests where request.guests[id] == nil {
+        for (id, entry) in guests where request.guests[id] == nil && entry.movedTo == nil {
             request.leftOut.insert(id)
-            if entry.guest.isInTransition { request.unsettled.insert(id.vmid) }
+            if entry.guest.isInTransition || entry.arrival.source != nil {
+                request.unsettled.insert(id.vmid)
+            }
         }
         request.claims = ClaimedAddresses(
             claimedAddresses(for: Array(claimStore.allocations.all.values)))
@@ -117,7 +119,7 @@ extension Publication.Finding {
     /// Whether the finding excludes the whole guest from IPAM servers.
     fileprivate var excludesGuestFromIPAM: Bool {
         switch reason {
-        case .template, .ignored, .inTransition, .leftOut(_, nil): subject == "guest"
+        case .template, .ignored, .inTransition, .moved, .leftOut(_, nil): subject == "guest"
         default: false
         }
     }

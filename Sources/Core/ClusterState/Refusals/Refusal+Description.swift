@@ -205,6 +205,7 @@ extension Refusal.Flaw: CustomStringConvertible {
         case .home(let site): "the site \(site) is home"
         case .joiningAsSite:
             "this installation is joining another one as a site; try again in a few minutes"
+        case .collidingData: "both sides give an address or a name to different owners"
         case .missingSite(let site): "it lacks the site \(site)"
         case .otherCluster: "it is meant for another cluster"
         case .foreignName(let name, let zone): "\(name) is not in the zone \(zone)"

@@ -132,7 +132,7 @@ extension Refusal {
         case authorityOfSite(SiteID)
         case siteWithMembers(SiteID)
         case home(SiteID)
-        case joiningAsSite
+        case joiningAsSite, collidingData
         case rangeOutside(CIDR)
         case finding(RecordFinding)
         case setsOutside(DomainName)

@@ -299,7 +299,7 @@ extension ReplicatedState {
 
     /// Carries the running cluster's provider approvals and ownership marks into the restored
     /// state.
-    private mutating func carryOverLedgers(from running: ReplicatedState) {
+    mutating func carryOverLedgers(from running: ReplicatedState) {
         let all = running.formerProviders.merging(running.providers) { $1 }
         for (name, ledger) in all where !ledger.zones.isEmpty || !ledger.marks.isEmpty {
             if providers[name]?.address == ledger.address {

@@ -28,9 +28,11 @@ package struct Restoration: Hashable, Sendable {
 extension Command.Body {
     /// Whether marks of another cluster at providers may count as ours after this command.
     package var adoptsOwnershipMarks: Bool {
-        if case .restoreBackup = self { return true }
-        guard case .restoreState(let restoration) = self else { return false }
-        return restoration.marks != nil
+        switch self {
+        case .restoreBackup, .addSite: true
+        case .restoreState(let restoration): restoration.marks != nil
+        default: false
+        }
     }
 }
 

@@ -50,7 +50,7 @@ extension ReplicatedState {
             members.values.filter { $0.kind == .full && !$0.isUninstalled }.map(\.host))
         // A zone needs a name server, even if all agents run outside Proxmox.
         let allAreNameServers = !reported.contains { agents.contains(HostID($0.name, at: site)) }
-        return reported.map { report in
+        return reported.filter { !isOfOtherSite($0, than: site) }.map { report in
             let id = HostID(report.name, at: site)
             let known = hosts.first { $0.id == id }
             var host = report.addresses.isEmpty ? known ?? report : report
@@ -61,6 +61,19 @@ extension ReplicatedState {
             return host
         }
         .sorted { $0.name < $1.name }
+    }
+
+    /// Whether a host that is new at a site is known at another one. A host that `pvecm add` has
+    /// taken there sees that site's hosts for a moment, before its agent ends.
+    private func isOfOtherSite(_ host: Host, than site: SiteID) -> Bool {
+        guard !sites.others.isEmpty, sites[site].separatePorts.isEmpty,
+            !hosts.contains(where: { $0.id == HostID(host.name, at: site) }),
+            member(on: HostID(host.name, at: site)) == nil
+        else { return false }
+        return hosts.contains { known in
+            known.site != site && known.name == host.name && sites[known.site].separatePorts.isEmpty
+                && known.addresses.contains(where: host.addresses.contains)
+        }
     }
 
     /// Whether another site had a host's name first. That is decided once, when the host is new.

@@ -1,4 +1,5 @@
 import Inventory
+import Records
 import Zones
 
 // Within a site, a running guest takes the name of a stopped one. Between sites, a test guest would
@@ -34,33 +35,78 @@ extension ReplicatedState {
 
     private mutating func updateNamesake(_ id: GuestID) -> Bool {
         guard var entry = guests[id], entry.goneAtSeconds == nil else { return false }
-        let taken = entry.yieldedNames.union(zones.unassignedHostNames(of: id)).filter {
-            isKept($0, from: id.site)
+        let claims = zones.unassignedClaims(of: id)
+        let shared = Set(claims.filter { !$0.isHost }.map(\.name))
+        var taken: Set<DomainName> = []
+        var borrowed: Set<DomainName> = []
+        for name in entry.yieldedNames.union(claims.map(\.name)) where isKept(name, from: id.site) {
+            if mayBorrow(name, entry) {
+                borrowed.insert(name)
+            } else if !shared.contains(name) || isDormant(name) {
+                // Against a guest that claims the name, an alias or a service loses by itself.
+                taken.insert(name)
+            }
         }
-        guard taken != entry.yieldedNames else { return false }
+        guard (taken, borrowed) != (entry.yieldedNames, entry.borrowedNames) else { return false }
         for name in entry.yieldedNames.subtracting(taken) {
             entry.nameStamps[name] = GuestEntry.Stamp(order: order, seconds: clockSeconds)
+            leadFormerNames(of: id.site, to: name)
         }
         // These claims came too late, and must not count as old ones when a name changes hands.
         for name in taken { entry.nameStamps[name] = nil }
         entry.yieldedNames = taken
+        entry.borrowedNames = borrowed
         deriveClaims(entry, atSeconds: clockSeconds)
         return true
+    }
+
+    /// Lets the aliases in a site's former domain follow its guest from "web-lab" to "web".
+    private mutating func leadFormerNames(of site: SiteID, to name: DomainName) {
+        guard let domain = name.parent,
+            let marked = HostLabel(name.firstLabelText)?.marked(with: site).name(in: domain)
+        else { return }
+        for key in formerNames(of: site) {
+            guard let alias = zones.statics.sets[key], alias.data == [marked.wire] else { continue }
+            let new = RecordSet(
+                owner: key.owner, type: key.type, ttlSeconds: alias.ttlSeconds, data: [name.wire])
+            setStatic(
+                new, at: StaticKey(key), comment: SiteMerge.comment(forFormerNameOf: site), by: nil)
+        }
     }
 
     /// Whether a name belongs to another site: to that of the host with it, else to that of the
     /// guest that had it first. That guest may be without names for now, as a stopped one can be.
     func isKept(_ name: DomainName, from site: SiteID) -> Bool {
+        if let host = host(named: name) { return host.site != site }
+        return seniorities(at: name).min().map { $0.guest.site != site } ?? false
+    }
+
+    private func host(named name: DomainName) -> Host? {
         let label = name.firstLabelText
-        let host = hosts.first {
-            $0.label?.text == label && hostName(of: $0, under: settings) == name
-        }
-        if let host { return host.site != site }
-        let dormant = (guestIndex.byDormantLabel[label] ?? []).flatMap { id in
+        return hosts.first { $0.label?.text == label && hostName(of: $0, under: settings) == name }
+    }
+
+    private func seniorities(at name: DomainName) -> [NameSeniority] {
+        let dormant = (guestIndex.byDormantLabel[name.firstLabelText] ?? []).flatMap { id in
             (guests[id]?.dormantNames ?? [:]).filter { isSame($0.key, as: name) }
                 .map { NameSeniority(of: id, order: $1.order) }
         }
-        return (zones.seniorities(at: name) + dormant).min().map { $0.guest.site != site } ?? false
+        return zones.seniorities(at: name) + dormant
+    }
+
+    /// Whether the guest that had a name first does not claim it now.
+    private func isDormant(_ name: DomainName) -> Bool {
+        seniorities(at: name).min().map { !zones.guests(claiming: name).contains($0.guest) }
+            ?? false
+    }
+
+    /// Whether a guest stands in for all that have a name at its site.
+    private func mayBorrow(_ name: DomainName, _ copy: GuestEntry) -> Bool {
+        let rivals = seniorities(at: name)
+        guard host(named: name) == nil, let site = rivals.min()?.guest.site else { return false }
+        return rivals.filter { $0.guest.site == site }.allSatisfy {
+            guests[$0.guest].map { copy.standsIn(for: $0, at: name) } ?? false
+        }
     }
 
     /// Whether a guest's former name is this one, perhaps in a domain that has been given up since.

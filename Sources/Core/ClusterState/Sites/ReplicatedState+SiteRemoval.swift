@@ -1,6 +1,6 @@
 package import Inventory
 import Problems
-import Records
+package import Records
 import Zones
 
 extension ReplicatedState {
@@ -16,25 +16,22 @@ extension ReplicatedState {
             return (.refused(.unusableSite(.siteWithMembers(site))), [])
         }
         removeGuestsAndClaims(at: site)
-        zones.followOperator()
-        var changes = applySteps([], by: nil)
-        for apex in formerDomains(of: site) { changes += expireZone(apex).changes }
+        var changes = removeFormerNames(of: site)
         sdn.remove(site)
         links = links.filter { $0.key.site != site }
         hosts.removeAll { $0.site == site }
         pendingJoins = pendingJoins.filter { $0.value.request.host.site != site }
         replaceable = replaceable.filter { $0.site != site }
-        orphanedAliases.removeAll { $0.vmid.site == site }
+        destroyedGuests.removeAll { $0.vmid.site == site }
         for key in mutes.sorted where key.head == site.name && key.code == ProblemCode.siteAway.name
         {
             mutes[key] = false
         }
+        let rest = configuredSettings.without(site, of: sites)
+        let pending = pendingSettings?.settings.without(site, of: sites)
         sites.remove(site)
-        let pending = pendingSettings?.settings
-        changes +=
-            replaceSettings(by: configuredSettings.without(site), mayWait: false, as: .approved)
-            .changes
-        if let pending { changes += replaceSettings(by: pending.without(site)).changes }
+        changes += replaceSettings(by: rest, mayWait: false, as: .approved).changes
+        if let pending { changes += replaceSettings(by: pending).changes }
         if sites.others.isEmpty, sites.first == sites.home, settings.naming.sites.isEmpty {
             sites.homeDetails.authorities = []
             self = renamingSite(sites.home, to: .lone)
@@ -42,12 +39,24 @@ extension ReplicatedState {
         return (.done, changes)
     }
 
-    /// The zones that only lead a site's former names to its present ones, sorted.
-    package func formerDomains(of site: SiteID) -> [DomainName] {
-        Set((settings.naming.sites[site]?.mappings ?? []).map(\.domain)).sorted().filter { apex in
-            zones.isStaticZone(apex) && zones.statics.zones[apex]?.endsAtSeconds != nil
-                && staticSets(in: apex).allSatisfy { $0.key.type == .cname }
+    /// The record sets that only lead a site's former names to its present ones, sorted.
+    package func formerNames(of site: SiteID) -> [RecordSetKey] {
+        let comment = SiteMerge.comment(forFormerNameOf: site)
+        return staticIndex.notes.filter { $0.value.comment == comment }.map(\.key.key).sorted()
+    }
+
+    /// Removes them, and each zone that was there for nothing else.
+    private mutating func removeFormerNames(of site: SiteID) -> [ZoneChange] {
+        let keys = formerNames(of: site)
+        let apexes = Set(keys.compactMap { zones.apex(of: $0.owner) }).sorted()
+        for key in keys { setStatic(nil, at: StaticKey(key), by: nil) }
+        zones.followOperator()
+        var changes = applySteps([], by: nil)
+        for apex in apexes
+        where zones.statics.zones[apex]?.endsAtSeconds != nil && staticSets(in: apex).isEmpty {
+            changes += expireZone(apex).changes
         }
+        return changes
     }
 
     /// The site may go on in the same network, so its addresses are given out last, also to a key
@@ -71,9 +80,14 @@ extension ReplicatedState {
 }
 
 extension ClusterSettings {
-    fileprivate func without(_ site: SiteID) -> ClusterSettings {
+    fileprivate func without(_ site: SiteID, of sites: SiteTable) -> ClusterSettings {
         var rest = self
         rest.naming.sites[site] = nil
+        for place in rest.addedNetworks.indices {
+            rest.addedNetworks[place].network.bridges.removeAll {
+                HostID($0, usual: sites.ofBareBridges).site == site
+            }
+        }
         return rest
     }
 }

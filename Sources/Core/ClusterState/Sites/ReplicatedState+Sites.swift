@@ -19,7 +19,7 @@ extension ReplicatedState {
     }
 
     /// The guests of a site that were not destroyed, in the order in which they got their names.
-    package func guestsBySeniority(at site: SiteID) -> [GuestEntry] {
+    func guestsBySeniority(at site: SiteID) -> [GuestEntry] {
         let first = { (entry: GuestEntry) in
             (entry.nameStamps.values.map(\.order).min() ?? .max, entry.guest.id)
         }
@@ -34,38 +34,38 @@ extension ReplicatedState {
     }
 
     mutating func apply(_ addition: SiteAddition) -> CommandResult {
-        if let refusal = refusal(of: addition) { return (.refused(refusal), []) }
+        do throws(Refusal) {
+            let reader = SnapshotReader(knownLevels: knownLevels.lowerBound...level)
+            let own =
+                addition.parts == 0
+                ? nil : try readStagedBackup(addition.stage, parts: addition.parts, by: reader)
+            let merge = try SiteMerge(addition, bringing: own, into: self)
+            guard merge.collisions.isEmpty else { throw .unusableSite(.collidingData) }
+            self = merge.joint
+            return (.done, merge.changes)
+        } catch {
+            return (.refused(error), [])
+        }
+    }
+
+    /// Adds a site with its CAs, rules and networks.
+    mutating func admit(_ addition: SiteAddition) throws(Refusal) -> [ZoneChange] {
+        if let refusal = refusal(of: addition) { throw refusal }
         let site = addition.site
         var new = addition.networks.reduce(configuredSettings) { $0.applying($1) }
         new.naming.sites[site] = addition.content.rules
         do {
             _ = try new.withAddedNetworksMerged.resolvedZones(by: rules)
         } catch {
-            return (.refused(.settingsUnusable(error)), [])
+            throw .settingsUnusable(error)
         }
         if sites.home == .lone { self = renamingSite(.lone, to: addition.home) }
         sites.others.insert(site)
         sites[site].authorities = addition.content.authorities
-        // A site that returns to a restored home brings nothing, and keeps what the backup has.
-        if !addition.separatePorts.isEmpty || !addition.content.hosts.isEmpty {
-            sites[site].separatePorts = addition.separatePorts
-            sites[site].routingDomain =
-                addition.separatePorts.isEmpty ? .global : site.routingDomain
-            updateHostAddresses()
-        }
+        sites[site].networkNames.merge(addition.networkNames) { $1 }
         sites[sites.home].authorities = addition.homeAuthorities
         sites.formerAuthorities.removeAll(where: addition.content.authorities.contains)
-        var changes = replaceSettings(by: new, mayWait: false, as: .approved).changes
-        if !addition.content.hosts.isEmpty { changes += setHosts(addition.content.hosts, at: site) }
-        for var report in addition.content.guests {
-            let id = report.guest.id
-            report.guest.id = GuestID(
-                vmid: VMID(id.vmid.number, at: site), incarnation: id.incarnation)
-            // Of two guests that want one name, the earlier one keeps it.
-            orderOffset += 1
-            store(report)
-        }
-        return (.done, changes + commitZones())
+        return replaceSettings(by: new, mayWait: false, as: .approved).changes
     }
 
     private func refusal(of addition: SiteAddition) -> Refusal? {
@@ -101,6 +101,7 @@ extension ReplicatedState {
         }
         switch change {
         case .remove(let site): return remove(site)
+        case .makeHome(let site): return makeHome(site)
         case .rules(let site, let rules):
             var new = latestSettings
             new.naming.sites[site] = rules
@@ -113,6 +114,27 @@ extension ReplicatedState {
         case .close(let seconds): sites.closedUntilSeconds = seconds
         }
         return (.done, commitZones())
+    }
+
+    /// The names that home's guests have only since it is home: its declared services. Sorted.
+    package func namesLost(withHomeAt site: SiteID) -> [DomainName] {
+        var next = self
+        _ = next.makeHome(site)
+        let lost = guests(at: sites.home).flatMap {
+            Set(publishedNames(of: $0)).subtracting(next.publishedNames(of: $0))
+        }
+        return Set(lost).sorted()
+    }
+
+    /// Moves home as planned, and with it the NS records.
+    private mutating func makeHome(_ site: SiteID) -> CommandResult {
+        // The waiting settings are those of the former home's file.
+        if let pending = pendingSettings {
+            return (.refused(.settingsConflict(version: pending.version)), [])
+        }
+        guard !members(at: site).isEmpty else { return (.refused(.unknownSite(site)), []) }
+        moveHome(to: site)
+        return (.done, setHosts(hosts(at: site), at: site) + rederive())
     }
 
     /// Makes one of the sites home. The settings are no longer those of the former home's file, so

@@ -5,7 +5,7 @@ import Inventory
 struct ReporterScope {
     /// `nil` for a command that is applied without a log, which may report everything.
     private let site: SiteID?
-    /// The names of the hosts that report for themselves.
+    /// The names of the hosts that report for themselves, or that only other sites have.
     private let forbidden: Set<String>
 
     init(of node: NodeID?, covering covered: [String], in state: borrowing ReplicatedState) {
@@ -15,7 +15,13 @@ struct ReporterScope {
                 && member.host.site == site
         }
         self.site = site
-        forbidden = Set(others.map(\.host.name)).subtracting(covered)
+        var forbidden = Set(others.map(\.host.name)).subtracting(covered)
+        if !state.sites.others.isEmpty, let site, !state.hosts(at: site).isEmpty {
+            // It may have come into another site's Proxmox cluster, and not know that yet.
+            let own = state.hosts(at: site).map(\.name) + state.members(at: site).map(\.host.name)
+            forbidden.formUnion(Set(state.hosts.map(\.name)).subtracting(own))
+        }
+        self.forbidden = forbidden
     }
 
     func contains(_ host: HostID) -> Bool {

@@ -1,13 +1,10 @@
 package import Inventory
 
-/// What a Proxmox installation brings along when it becomes a site.
+/// What only a site's own files say.
 package struct SiteContent: Hashable, Sendable {
     /// The certificates of its CAs, in PEM form.
     package var authorities: [String] = []
     package var rules = SiteRules()
-    package var hosts: [Host] = []
-    /// Its guests, by seniority. Only its state knows the last address of one that is stopped.
-    package var guests: [GuestReport] = []
 
     package init() {}
 }
@@ -19,16 +16,34 @@ package struct SiteAddition: Hashable, Sendable {
     package let home: SiteID
     /// The certificates of home's CAs, in PEM form.
     package var homeAuthorities: [String] = []
-    /// What the site brings. Its guests may have the ids of any site.
     package var content = SiteContent()
-    /// The networks that get a domain for the site's guests.
+    /// The networks that it brings, and those that get a domain for its guests.
     package var networks: [NetworkChange] = []
+    /// The names that its networks had there, if they get others.
+    package var networkNames: [String: ClaimPool] = [:]
     /// Its bridges and VLANs that get a routing domain with its name: "vmbr1", "vmbr0.20".
     package var separatePorts: [String] = []
+    /// Until when its former names are answered, in seconds since 1970.
+    package var formerNamesEndSeconds: UInt64 = 0
+    /// The number under which its own state was staged, and the number of parts. A site that
+    /// returns to a restored home brings none, and keeps what the backup has.
+    var stage: UInt64 = 0
+    var parts: UInt32 = 0
 
     package init(_ site: SiteID, beside home: SiteID) {
         self.site = site
         self.home = home
+    }
+
+    /// The commands that add the site with its own state. Nothing changes before the last one.
+    ///
+    /// - Parameter number: identifies this attempt.
+    package func commands(bringing own: ReplicatedState?, as number: UInt64) -> [Command.Body] {
+        let staging = own?.stagingCommands(as: number) ?? []
+        var addition = self
+        addition.stage = number
+        addition.parts = UInt32(staging.count)
+        return staging + [.addSite(addition)]
     }
 }
 
@@ -39,6 +54,8 @@ package enum SiteChange: Hashable, Sendable {
     /// Replace a site's rules. If published names would go, they wait like any settings.
     case rules(SiteID, SiteRules)
     case logins(SiteID, Site.Logins)
+    /// Make a site home. The leader then moves the votes there.
+    case makeHome(SiteID)
     case attendance(SiteID, SiteAttendance)
     /// Refuse people's changes until this time, since 1970: the state is about to be put aside.
     case close(untilSeconds: UInt64)
@@ -46,7 +63,8 @@ package enum SiteChange: Hashable, Sendable {
     /// The site that it is about; `nil` for the whole installation.
     package var site: SiteID? {
         switch self {
-        case .remove(let site), .rules(let site, _), .logins(let site, _), .attendance(let site, _):
+        case .remove(let site), .makeHome(let site), .rules(let site, _), .logins(let site, _),
+            .attendance(let site, _):
             site
         case .close: nil
         }
@@ -58,7 +76,8 @@ extension Command.Body {
     /// be lost with a state that is put aside.
     var storesOwnData: Bool {
         switch self {
-        case .claim, .edit, .editRecords, .importZone, .reverseZone, .signZone, .hideGuest,
+        case .claim, .settleClaim, .freeAddress, .removeZone, .edit, .editRecords, .importZone,
+            .reverseZone, .signZone, .hideGuest,
             .changeNetwork, .keyed, .provisionRecord, .reserveAddress, .restoreBackup, .addSite:
             true
         default: false

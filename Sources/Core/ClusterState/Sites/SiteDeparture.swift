@@ -21,9 +21,17 @@ package struct SiteDeparture {
         let others = PrefixIndex(pools: joint.sites.all.filter { $0 != site }.flatMap(joint.pools))
         let used = joint.networks.all().filter { !own.overlapping($0.network.pool).isEmpty }
         networks = used.compactMap { known in
-            Self.copy(
+            var copy = Self.copy(
                 of: known, isShared: !others.overlapping(known.network.pool).isEmpty,
                 bridges: joint.networks.declaredBridges(of: known, at: site), under: file)
+            // Its scripts may still use the name that the network had there.
+            let names = joint.sites[site].networkNames.filter { $0.key != Site.unnamed }
+            if let name = names.filter({ $0.value == known.network.pool }).keys.min() {
+                copy?.network.name = name
+            } else if let name = known.network.name, names[name] != nil {
+                copy?.network.name = "\(name)-\(joint.sites.home)"
+            }
+            return copy
         }
     }
 
@@ -110,6 +118,9 @@ package struct SiteDeparture {
             guard var entry = joint.guests[id] else { continue }
             entry.update(entry.reported, moves.moved(entry.guest.overrides))
             entry.yieldedNames = []
+            entry.borrowedNames = []
+            entry.arrival = Arrival()
+            if entry.movedTo?.site != site { entry.movedTo = nil }
             own.guestIndex.byVMID[id.vmid] = id
             own.deriveClaims(entry, atSeconds: own.clockSeconds)
         }

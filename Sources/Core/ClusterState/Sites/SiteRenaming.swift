@@ -17,10 +17,14 @@ struct SiteRenaming {
         case .member: rename(&message.member.site)
         case .pendingJoin: rename(&message.pendingJoin.request.site)
         case .proposals: each(&message.proposals.entries) { each(&$0.outcomes, rename) }
-        case .guest: rename(&message.guest.guest.key.site)
+        case .guest: rename(&message.guest)
         case .claim: rename(&message.claim)
         case .endedClaim: rename(&message.endedClaim)
-        case .guestLedger: each(&message.guestLedger.owed) { rename(&$0.guest.site) }
+        case .guestLedger:
+            each(&message.guestLedger.owed) {
+                rename(&$0.guest.site)
+                if $0.hasPredecessor { rename(&$0.predecessor.site) }
+            }
         case .hostLinks: rename(&message.hostLinks.site)
         case .networkDevices:
             each(&message.networkDevices.devices) { if $0.hasPort { rename(&$0.port.site) } }
@@ -50,6 +54,12 @@ struct SiteRenaming {
         }
     }
 
+    private func rename(_ entry: inout MessageGuestEntry) {
+        rename(&entry.guest.key.site)
+        if entry.hasMovedTo { rename(&entry.movedTo.site) }
+        if entry.hasArrivesFrom { rename(&entry.arrivesFrom.site) }
+    }
+
     private func rename(_ key: inout MessageProblemKey) {
         key = ProblemKey(key).renamingSite(old, to: new).message
     }
@@ -72,6 +82,9 @@ struct SiteRenaming {
         switch step.step {
         case .overrides: rename(&step.overrides.guest.site)
         case .hiding: rename(&step.hiding.guest.site)
+        case .move:
+            rename(&step.move.source.site)
+            rename(&step.move.target.site)
         case .muting:
             rename(&step.muting.key)
             if step.muting.hasGuest { rename(&step.muting.guest.site) }

@@ -13,8 +13,16 @@ package struct SiteTable: Hashable, Sendable {
     var details: [SiteID: Site] = [:]
     /// The CAs of the sites that were removed, the latest last. Their hosts are only told so.
     package internal(set) var formerAuthorities: [String] = []
+    /// The ids that removed sites had in their marks at providers, the latest last. Their records
+    /// have stayed with home.
+    var removedClusters: [RemovedCluster] = []
     /// Until when people's changes are refused, since this installation is joining another one.
     package internal(set) var closedUntilSeconds: UInt64 = 0
+
+    struct RemovedCluster: Hashable, Sendable {
+        let id: ClusterID
+        let site: SiteID
+    }
 
     /// The most sites, home included.
     package static let limit = 32
@@ -25,6 +33,9 @@ package struct SiteTable: Hashable, Sendable {
     /// The site that was there before the others. What names no site is its own: marks at IPAM
     /// servers, users of Proxmox, bridges in the settings, and the history from before.
     package var first: SiteID { formerHome ?? home }
+
+    /// The site whose bridges the settings name without a site.
+    var ofBareBridges: SiteID { contains(first) ? first : home }
 
     /// The sites of which no member answers, sorted.
     package var silent: [SiteID] {
@@ -56,6 +67,9 @@ package struct SiteTable: Hashable, Sendable {
 
     mutating func remove(_ site: SiteID) {
         formerAuthorities = (formerAuthorities + self[site].authorities).suffix(Self.limit)
+        let clusters = self[site].formerClusters.map { RemovedCluster(id: $0, site: site) }
+        removedClusters = (removedClusters.filter { !clusters.contains($0) } + clusters)
+            .suffix(Self.limit)
         others.remove(site)
         details[site] = nil
     }
@@ -90,6 +104,15 @@ package struct Site: Hashable, Sendable {
     var separatePorts: [String] = []
     /// The routing domain of `separatePorts`.
     var routingDomain = RoutingDomain.global
+
+    /// The ids in its marks at providers from before it joined.
+    var formerClusters: [ClusterID] = []
+    /// The names that its networks had before it joined, where they have others now. Its
+    /// default for claims has the name `unnamed`.
+    package internal(set) var networkNames: [String: ClaimPool] = [:]
+
+    /// What a claim that names no network has in place of a name.
+    package static let unnamed = "default-of-site"
 
     /// The same as the setting `proxmox.routing_domains` would have it.
     package var routingDomains: [String: RoutingDomain] {

@@ -47,7 +47,7 @@ extension ReplicatedState {
         message.mutes = mutes.sorted.map(\.message)
         message.resolvers = resolvers.all.map(\.message)
         message.isResolverStepDismissed = resolvers.isReminderDismissed
-        message.orphanedAliases = orphanedAliases.map(\.message)
+        message.orphanedAliases = destroyedGuests.map(\.message)
         message.transferVerdicts = transferVerdicts.messages
         message.zoneLineages = transferVerdicts.lineageMessages
         message.removedKeys = removedKeys.messages
@@ -140,7 +140,7 @@ extension ReplicatedState {
         for resolver in header.resolvers { resolvers.all.append(try WatchedResolver(resolver)) }
         resolvers.isReminderDismissed = header.isResolverStepDismissed
         for orphans in header.orphanedAliases {
-            orphanedAliases.append(try OrphanedAliases(orphans))
+            destroyedGuests.append(try DestroyedGuest(orphans))
         }
         transferVerdicts = try TransferVerdicts(header.transferVerdicts, header.zoneLineages)
         removedKeys = RemovedKeys(header.removedKeys)

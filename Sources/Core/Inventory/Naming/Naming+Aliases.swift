@@ -9,9 +9,9 @@ extension Naming {
             switch alias(requested, of: target, isAssigned: isAssigned) {
             case .failure(let reason): recordFinding(requested, reason)
             case .success(let name):
-                guard let target, !publication.claims.contains(where: { $0.name == name }) else {
-                    continue
-                }
+                guard let target, !publication.claims.contains(where: { $0.name == name }),
+                    isAssigned || !leaves(name)
+                else { continue }
                 claim(.alias(name: name, target: target), isAssigned: isAssigned)
             }
         }

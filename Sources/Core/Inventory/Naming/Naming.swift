@@ -249,6 +249,14 @@ extension Naming {
         return reason.map(Result.failure) ?? givingWay(marked)
     }
 
+    /// Whether the guest leaves an alias or a service's name to another site, which is recorded.
+    mutating func leaves(_ name: DomainName) -> Bool {
+        guard yielded.lists(name) else { return false }
+        publication.yieldedNames.insert(name)
+        recordFinding(name.undotted, .reserved(name))
+        return true
+    }
+
     /// Why this guest may not have a name; `nil` if it may.
     mutating func objection(
         to name: DomainName, isRequested: Bool, domain: DomainName?, address: IPAddress?,
@@ -323,6 +331,7 @@ extension Naming {
                 recordFinding(requested, reason)
                 return false
             }
+            guard !leaves(name) else { return false }
             claim(.service(name: name, address: verdict.address))
             return true
         case .failure(let reason):

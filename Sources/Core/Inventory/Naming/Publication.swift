@@ -127,8 +127,8 @@ package struct Publication: Hashable, Sendable {
 
     package init() {}
 
-    /// The publication of a guest that the operator hides: no claims, and the reason.
-    package init(hidden comment: String) {
-        findings = [Finding(subject: "guest", reason: .hidden(comment: comment))]
+    /// The publication of a guest that claims nothing, with the reason.
+    package init(withheld reason: Withholding) {
+        findings = [Finding(subject: "guest", reason: reason)]
     }
 }

@@ -11,6 +11,9 @@ package struct YieldedNames {
         self.isOwn = isOwn
     }
 
+    /// Whether it is this very name.
+    func lists(_ name: DomainName) -> Bool { names.contains(name) }
+
     /// A new name with the first label of a yielded one counts too. When a domain changes, the
     /// guests of both sites come to the new name at once, and this one must not win the tie.
     func contains(_ name: DomainName) -> Bool {

@@ -85,6 +85,7 @@ package enum Withholding: Hashable, Sendable {
     case braked(DomainName)
     case badSettings(String)
     case hidden(comment: String)
+    case moved(to: VMID)
 }
 
 extension Withholding: CustomStringConvertible {
@@ -156,6 +157,7 @@ extension Withholding: CustomStringConvertible {
         case .leftOut(let reason, nil): "left out: \(reason)"
         case .leftOut(let reason, let domain?): "left out of \(domain): \(reason)"
         case .inTransition(let lock): "locked (\(lock)): not published until that ends"
+        case .moved(let vmid): "moved to \(vmid): not published until it is started again"
         case .stopped: "stopped; the settings do not publish stopped guests"
         case .destroyed: "deleted; its records are removed after ten minutes"
         case .noAddress(let reason):

@@ -50,6 +50,8 @@ package struct IPAMPlanRequest: Sendable {
     /// VMIDs whose guests Proxmox is still creating. Objects of earlier guests with these numbers
     /// wait, since the new guest may be the same one made anew.
     package var unsettled: Set<VMID> = []
+    /// For guests that have taken another one's place: that guest, whose objects they get.
+    package private(set) var predecessors: [GuestID: GuestID] = [:]
     /// The sites, sorted. The objects of any other one are released, never removed.
     package var sites = [SiteID.lone]
     /// The site that marks without a site stand for.
@@ -66,6 +68,18 @@ package struct IPAMPlanRequest: Sendable {
         self.guests = guests
         self.only = only
     }
+
+    /// Lets guests get the objects of those whose place they have taken. These are not shown
+    /// meanwhile, so that they get no new ones.
+    package mutating func pass(from predecessors: [GuestID: GuestID]) {
+        self.predecessors = predecessors.filter { guests[$0.key] != nil }
+        for id in self.predecessors.values { guests[id] = nil }
+    }
+}
+
+extension GuestID {
+    /// The id in the mark of a guest's own VM, once it has got another guest's in place of that.
+    package var replaced: GuestID { GuestID(vmid: vmid, incarnation: "replaced") }
 }
 
 /// The outcome of some steps. A step that is in neither list was not reached.

@@ -23,6 +23,8 @@ package struct StampedClaim: Hashable, Sendable {
     package let presence: Presence
     /// The operator has set the name for this guest.
     package let isAssigned: Bool
+    /// The name is that of a stopped guest at another site, whose running copy this guest is.
+    package var isBorrowed = false
 
     package init(
         _ claim: Publication.Claim, nameOrder: UInt64, addressOrder: UInt64,

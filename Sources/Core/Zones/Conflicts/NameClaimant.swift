@@ -8,6 +8,8 @@ struct NameClaimant: Hashable, Sendable {
     let presence: Presence
     /// The operator has set the name for this guest.
     let isAssigned: Bool
+    /// It stands in for the stopped guest of another site that has the name.
+    private let isBorrowed: Bool
     /// The index of the command that brought the guest this name.
     private(set) var order: UInt64
     /// It claims the name as its own, for one of its addresses.
@@ -41,6 +43,7 @@ struct NameClaimant: Hashable, Sendable {
         name = claim.claim.name
         presence = claim.presence
         isAssigned = claim.isAssigned
+        isBorrowed = claim.isBorrowed
         order = claim.nameOrder
     }
 
@@ -115,6 +118,7 @@ extension NameClaimant {
         let living = rivals.filter { $0.presence != .gone }
         var counted = living.isEmpty ? rivals : living
         if living.contains(where: \.isAssigned) { counted = living.filter(\.isAssigned) }
+        if counted.contains(where: \.isBorrowed) { counted = counted.filter(\.isBorrowed) }
         counted = withoutCopies(atFirstSite(counted))
         if let earliest = counted.filter({ !$0.isModest }).map(\.order).min() {
             counted.removeAll { $0.isModest && $0.order >= earliest }

@@ -30,8 +30,8 @@ extension ZoneSet {
         }
     }
 
-    /// The names that a guest claims as its own, except those that the operator has set.
-    package func unassignedHostNames(of guest: GuestID) -> [DomainName] {
-        index.claims(of: guest).filter { $0.claim.isHost && !$0.isAssigned }.map(\.claim.name)
+    /// What a guest claims, except the names that the operator has set.
+    package func unassignedClaims(of guest: GuestID) -> [Publication.Claim] {
+        index.claims(of: guest).filter { !$0.isAssigned }.map(\.claim)
     }
 }

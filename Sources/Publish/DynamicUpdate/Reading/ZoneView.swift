@@ -15,8 +15,10 @@ struct ZoneView {
 
     /// Reads the record sets at the names `places`, or at all names if that is `nil`. Our orphaned
     /// marks for those names are included.
-    init(_ copy: ZoneCopy, cluster: ClusterID, interim: ClusterID? = nil, places: Set<DomainName>?)
-    {
+    init(
+        _ copy: ZoneCopy, cluster: ClusterID, former: FormerClusters = FormerClusters(),
+        places: Set<DomainName>?
+    ) {
         let owners = places.map(Self.surroundings)
         var registry: [RecordSetKey: RegistryEntry] = [:]
         var sets: [RecordSetKey: ZoneCopy.Found] = [:]
@@ -25,7 +27,7 @@ struct ZoneView {
                 let key = RecordSetKey(owner: owner, type: type)
                 let entry = RegistryEntry.read(
                     key, text: found.markText, ttlSeconds: found.ttlSeconds, cluster: cluster,
-                    interim: interim)
+                    former: former)
                 if let (marked, entry) = entry {
                     // If several sets have the name of one mark, the one that is no mark counts.
                     if registry[marked]?.isForeign != true { registry[marked] = entry }
@@ -37,7 +39,7 @@ struct ZoneView {
         if let owners { owners.forEach(note) } else { copy.owners.forEach(note) }
         self.registry = registry
         let cuts = copy.cuts
-        var sealer = Sealer(cluster: cluster, interim: interim)
+        var sealer = Sealer(cluster: cluster, former: former)
         entries = cuts.withoutGlue(Self.entries(sets, registry, &sealer)).at(places)
         obstacles = Obstacles(cuts: cuts, registry: registry)
     }

@@ -302,7 +302,7 @@ package struct NetBoxAddresses: AddressServer {
 
     /// Fetches the addresses that have our mark for one of these claim numbers.
     private func rows(made numbers: [UInt64]) async throws(ProviderError) -> [NetBoxRow] {
-        let clusters = [cluster, settings.interim].compactMap(\.self)
+        let clusters = [cluster] + settings.former.ids
         let marks = Set(
             clusters.flatMap { cluster in numbers.map { GuestMark(claim: $0, of: cluster).text } })
         return try await client.rows(.address, where: "cf_\(GuestMark.field)", in: marks.sorted())

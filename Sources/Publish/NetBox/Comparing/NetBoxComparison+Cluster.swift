@@ -20,6 +20,8 @@ extension NetBoxContext {
         }) {
             return own
         }
+        // No setting names another site's, which it may have had before it joined.
+        if settings.site != .lone, let own = marked.first { return own }
         let named = clusters.firstIndex { $0.name == name }
         // Without that record, only another cluster of that name shows which name has changed.
         guard let unsure = marked.first(where: { clusters[$0].setting == nil }) else {
@@ -56,6 +58,8 @@ extension NetBoxComparison {
             if cluster.row.mark != clusterMark {
                 try checkIsFree(cluster)
                 mark(cluster, as: .adopt)
+            } else if settings.site != .lone, cluster.row.needsMark {
+                mark(cluster, as: .change, [.init(GuestMark.field, to: "ours")])
             } else if cluster.setting != name, cluster.setting != nil || cluster.name == name {
                 let former = cluster.setting ?? ""
                 mark(cluster, as: .change, [.init(GuestMark.writtenField, from: former, to: name)])

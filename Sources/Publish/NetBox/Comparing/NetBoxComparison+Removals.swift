@@ -15,8 +15,10 @@ extension NetBoxComparison {
         }
         var deleted: Set<Int> = []
         var released: Set<Int> = []
+        setReplacedVMsAside()
         let vms = index.vms.values.filter { row in
-            isAsked(row) && (request.purpose != .bringIntoStep || shownGuest(of: row) == nil)
+            isAsked(row) && view.replacedVMs[row.id] == nil
+                && (request.purpose != .bringIntoStep || shownGuest(of: row) == nil)
         }
         for row in vms.sorted(by: { $0.id < $1.id }) {
             switch endVM(row) {
@@ -38,10 +40,37 @@ extension NetBoxComparison {
             }
         }
         for row in view.interfaces
-        where isAsked(row) && !keptInterfaces.contains(row.id) && !deleted.contains(vm(row.id)) {
+        where isAsked(row) && !keptInterfaces.contains(row.id) && !deleted.contains(vm(row.id))
+            && view.replacedVMs[vm(row.id)] == nil
+        {
             endInterface(row, withVM: released.contains(vm(row.id)), without: leaving)
         }
         reportCopies()
+    }
+
+    /// Frees the names of the VMs that others replace. A later plan ends them, when their addresses
+    /// have moved.
+    private mutating func setReplacedVMsAside() {
+        for (id, guest) in view.replacedVMs.sorted(by: { $0.key < $1.key }) {
+            guard let row = index.vmsByNumber[id], let mark = row.mark else { continue }
+            let former = row.fields[.name] ?? ""
+            let name = "replaced (\(guest.vmid.number)) \(id)"
+            var written = row.written
+            written[NetBoxField.name.rawValue] = NetBoxField.digest(name)
+            var operation = NetBoxOperation(.release, .machine, .change(.known(id)))
+            operation.body = [NetBoxField.name.rawValue: .string(name)]
+            operation.mark(mark, written)
+            let below = (index.interfacesByVM[id] ?? []).filter { $0.mark == mark }.map { nic in
+                var change = NetBoxOperation(.interface, .interface, .change(.known(nic.id)))
+                change.mark(mark, nic.written)
+                return change
+            }
+            plan.add(
+                .change,
+                IPAMObjectName(kind: NetBoxModel.machine.word, name: "\(former) (\(guest))"),
+                of: guest, fields: [.init(NetBoxField.name.rawValue, from: former, to: name)],
+                [operation] + below)
+        }
     }
 
     /// Adds a conflict for each VM that duplicates another VM's ownership mark.

@@ -81,7 +81,16 @@ struct NetBoxComparison {
             + request.sites.filter { $0 == request.firstSite }
         for site in sites {
             settings = settings.at(request.marked(site))
-            try compareCluster()
+            do throws(ProviderError) {
+                try compareCluster()
+            } catch {
+                guard site != request.firstSite else { throw error }
+                // One site's cluster does not hold up the others.
+                plan.conflicts += (guests[site] ?? []).map {
+                    IPAMConflict(object($0), of: $0.id, reason: "\(error.reason); \(error.remedy)")
+                }
+                continue
+            }
             if site == sites.last { compareTags() }
             for guest in guests[site] ?? [] { compare(guest) }
         }

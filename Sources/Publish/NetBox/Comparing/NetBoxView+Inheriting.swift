@@ -7,6 +7,7 @@ import Planning
 extension NetBoxView {
     /// The view with the marks that its rows are to have:
     ///
+    /// - A guest that has taken another one's place gets that one's objects.
     /// - A guest that was made anew gets the objects of the destroyed one with its name.
     /// - A guest gets back what was released from it, and what pipam once created and released.
     /// - A guest gets an address that it holds from a released VM, such as a template's, if pipam
@@ -15,7 +16,7 @@ extension NetBoxView {
     /// Nothing passes to another guest from a VM that somebody has put into another cluster.
     func inherited(for request: IPAMPlanRequest, _ settings: NetBoxSettings) -> NetBoxView {
         var view = self
-        if settings.interim != nil {
+        if !settings.former.isEmpty {
             view.vms = vms.map(settings.assumingOurs)
             view.interfaces = interfaces.map(settings.assumingOurs)
             view.addresses = addresses.map(settings.assumingOurs)
@@ -28,14 +29,42 @@ extension NetBoxView {
                 living[request.mark(of: guest.id, in: settings.cluster)] = guest
             }
         }
+        let moved = view.passOnToSuccessors(request, settings)
         let heirs = view.heirs(among: living, request, settings)
         view.passOn(to: heirs)
         let holders = request.holders(by: context.key).mapValues {
             request.mark(of: $0, in: settings.cluster)
         }.filter { living[$0.value] != nil }
-        view.reclaim(for: living, heirs, holders)
+        view.reclaim(for: living, heirs.merging(moved) { $1 }, holders)
         view.passOnLeftBehind(to: holders, settings)
         return view
+    }
+
+    /// Passes on the objects of guests that have moved, and returns their old and new marks. A VM
+    /// that the successor got meanwhile gives way, and is a leftover from then on.
+    private mutating func passOnToSuccessors(_ request: IPAMPlanRequest, _ settings: NetBoxSettings)
+        -> [GuestMark: GuestMark]
+    {
+        var heirs: [GuestMark: GuestMark] = [:]
+        for (id, predecessor) in request.predecessors {
+            let old = request.mark(of: predecessor, in: settings.cluster)
+            let new = request.mark(of: id, in: settings.cluster)
+            let passing = vms.first { $0.mark == old } ?? vms.first { $0.releasedMark == old }
+            if let passing, let own = vms.firstIndex(where: { $0.mark == new }) {
+                // One that is older than the other is no copy of it.
+                guard vms[own].id > passing.id else { continue }
+                let replaced = request.mark(of: id.replaced, in: settings.cluster)
+                vms[own].assume(replaced)
+                for (place, row) in interfaces.enumerated()
+                where row.parent == vms[own].id && row.mark == new {
+                    interfaces[place].assume(replaced)
+                }
+                replacedVMs[vms[own].id] = id
+            }
+            heirs[old] = new
+        }
+        passOn(to: heirs)
+        return heirs
     }
 
     /// Maps a VM's current or last mark to that of the guest, still without a VM, that inherits it.
@@ -138,8 +167,7 @@ extension NetBoxView {
         to holders: [NetBoxAddressKey: GuestMark], _ settings: NetBoxSettings
     ) {
         let released = vms.filter { vm in
-            let mark = vm.releasedMark?.moved(from: settings.interim, to: settings.cluster)
-            return vm.mark == nil && mark?.belongs(to: settings.cluster) == true
+            vm.mark == nil && vm.releasedMark?.belongs(to: settings.cluster) == true
                 && !hasMovedAway(vm, settings)
         }
         guard !released.isEmpty else { return }

@@ -232,7 +232,7 @@ extension NetBoxInspector {
         for change in changes ?? [] where change["action"]?["value"]?.text == "create" {
             guard let object = NetBoxObject(change, by: "changed_object"),
                 let text = change["postchange_data"]?["custom_fields"]?[GuestMark.field]?.text,
-                GuestMark(text: text).moved(from: settings.interim, to: settings.cluster)
+                GuestMark(text: text).moved(from: settings.former, to: settings.cluster)
                     .belongs(to: settings.cluster)
             else { continue }
             inspection.created.insert(object)

@@ -19,6 +19,8 @@ struct NetBoxView: Sendable {
     var inspection: NetBoxInspection?
     /// Addresses on released VMs that other guests hold now. They pass on if nobody edited them.
     var leftBehind: Set<NetBoxObject> = []
+    /// The VMs whose guests get another one in their place, each with its guest, by NetBox's id.
+    var replacedVMs: [Int: GuestID] = [:]
 
     /// Whether somebody has put a VM into another cluster than ours, or into none.
     func hasMovedAway(_ vm: NetBoxRow, _ settings: NetBoxSettings) -> Bool {
@@ -69,9 +71,10 @@ struct NetBoxReader: Sendable {
         }
         for site in sites {
             let mark = GuestMark(settings.cluster, at: site)
-            guard let interim = settings.interim.map({ GuestMark($0, at: site) }),
-                !context.clusters.contains(where: { $0.row.mark == mark }),
-                let place = context.clusters.firstIndex(where: { $0.row.mark == interim })
+            guard !context.clusters.contains(where: { $0.row.mark == mark }),
+                let place = context.clusters.firstIndex(where: {
+                    settings.assumingOurs($0.row).mark == mark
+                })
             else { continue }
             context.clusters[place].row.assume(mark)
         }

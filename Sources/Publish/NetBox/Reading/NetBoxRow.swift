@@ -12,7 +12,7 @@ struct NetBoxRow: Sendable {
     /// The server still has another mark than `mark`, or none.
     private(set) var needsMark = false
     /// The mark that it had when pipam released it.
-    let releasedMark: GuestMark?
+    var releasedMark: GuestMark?
     /// What pipam wrote there last, by field.
     let written: [String: String]
     /// When it was last written to, as the API has it.

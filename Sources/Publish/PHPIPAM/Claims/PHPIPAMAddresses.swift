@@ -322,7 +322,7 @@ package struct PHPIPAMAddresses: AddressServer {
     private func markedRows(
         in prefixes: [CIDR], _ networks: PHPIPAMNetworks
     ) async throws(ProviderError) -> [PHPIPAMRow] {
-        if let marked = try await reader.marked(by: settings.cluster, networks) { return marked }
+        if let marked = try await reader.marked(by: settings, networks) { return marked }
         return try await reader.everything(
             networks, in: prefixes.isEmpty ? nil : prefixes, needing: settings.sections
         ).rows

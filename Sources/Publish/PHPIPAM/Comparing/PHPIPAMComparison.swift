@@ -97,7 +97,7 @@ extension PHPIPAMComparison {
                 address, guest, "\(holder) has it too; give one of them another", found)
         }
         let wanted = fields(of: address, on: interface, of: guest)
-        if let row = ours(among: found, for: scoped) {
+        if let row = ours(among: found, for: scoped, of: guest) {
             kept.insert(row.id)
             if request.purpose == .bringIntoStep { change(address, of: guest, row, wanted) }
             return
@@ -138,9 +138,14 @@ extension PHPIPAMComparison {
 
     /// Our row of an address, in any subnet of its VRF: it is not moved to a smaller subnet that
     /// somebody made since. The subnet may be one that we cannot see now.
-    private func ours(among found: [PHPIPAMRow], for address: ScopedAddress) -> PHPIPAMRow? {
+    private func ours(among found: [PHPIPAMRow], for address: ScopedAddress, of guest: IPAMGuest)
+        -> PHPIPAMRow?
+    {
+        // Without the VRF, another guest's row may be that of another network.
+        let hasVRF = networks.vrf(of: address.routingDomain) != nil
         let right = found.filter {
             $0.isOurs(settings, request.claims) && mayLie($0, in: address.routingDomain)
+                && (hasVRF || $0.guestMark(settings) == mark(of: guest.id))
         }
         let length = { (row: PHPIPAMRow) in
             networks.subnets[row.subnet]?.network.prefixLength ?? 0

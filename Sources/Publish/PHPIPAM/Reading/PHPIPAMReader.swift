@@ -119,15 +119,19 @@ package struct PHPIPAMReader: Sendable {
         }
     }
 
-    /// The addresses with a cluster's mark; `nil` if the server cannot search for them.
+    /// The addresses with our mark; `nil` if the server cannot search for them.
     func marked(
-        by cluster: ClusterID, _ networks: PHPIPAMNetworks
+        by settings: PHPIPAMSettings, _ networks: PHPIPAMNetworks
     ) async throws(ProviderError) -> [PHPIPAMRow]? {
         let field = networks.markField ?? PHPIPAMField.owner.rawValue
-        let answer = await client.listAll(
-            "addresses/?filter_by=\(field)&filter_value=\(cluster)&filter_match=partial")
-        guard let answer, answer.isSuccess || answer.status == 404 else { return nil }
-        return rows(try answer.list(), networks).filter { $0.mark != nil }
+        var found: [PHPIPAMRow] = []
+        for cluster in [settings.cluster] + settings.former.ids {
+            let answer = await client.listAll(
+                "addresses/?filter_by=\(field)&filter_value=\(cluster)&filter_match=partial")
+            guard let answer, answer.isSuccess || answer.status == 404 else { return nil }
+            found += rows(try answer.list(), networks).filter { $0.mark != nil }
+        }
+        return found
     }
 
     /// All rows of some addresses.

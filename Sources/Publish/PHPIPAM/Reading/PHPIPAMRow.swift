@@ -149,10 +149,10 @@ package struct PHPIPAMRow: Hashable, Sendable {
         return body
     }
 
-    /// The row's mark, with an interim cluster id replaced by the current one; `nil` if it is not
+    /// The row's mark, with a former cluster id replaced by the current one; `nil` if it is not
     /// ours.
     func guestMark(_ settings: PHPIPAMSettings) -> GuestMark? {
-        let mark = mark?.guest.moved(from: settings.interim, to: settings.cluster)
+        let mark = mark?.guest.moved(from: settings.former, to: settings.cluster)
         return mark?.belongs(to: settings.cluster) ?? false ? mark : nil
     }
 }

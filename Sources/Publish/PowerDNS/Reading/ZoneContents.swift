@@ -21,13 +21,13 @@ struct ZoneContents {
     private(set) var hasOwnComments = false
 
     private let cluster: ClusterID
-    private let interim: ClusterID?
+    private let former: FormerClusters
     private let clusterText: String
     private let account: String
 
-    /// Creates empty contents. Marks of both `cluster` and `interim` count as ours.
-    init(cluster: ClusterID, interim: ClusterID? = nil) {
-        self.interim = interim
+    /// Creates empty contents. Marks of both `cluster` and `former` count as ours.
+    init(cluster: ClusterID, former: FormerClusters = FormerClusters()) {
+        self.former = former
         self.cluster = cluster
         clusterText = "\(cluster)"
         account = Mark.account(of: cluster)
@@ -58,7 +58,7 @@ struct ZoneContents {
         let set = restoringMarks(of: set)
         if !set.comments.isEmpty {
             let others = set.comments.filter {
-                $0.account != account && $0.account != interim.map(Mark.account)
+                $0.account != account && !former.ids.map(Mark.account).contains($0.account)
             }
             if !others.isEmpty { otherComments[set.key] = others }
             if others.count < set.comments.count { hasOwnComments = true }
@@ -70,7 +70,7 @@ struct ZoneContents {
     func entries() -> [RecordSetKey: FoundEntry<RecordSet>] {
         var entries: [RecordSetKey: FoundEntry<RecordSet>] = [:]
         entries.reserveCapacity(sets.count)
-        var sealer = Sealer(cluster: cluster, interim: interim)
+        var sealer = Sealer(cluster: cluster, former: former)
         for set in sets {
             let ownership = Mark.ownership(marks(of: set), of: set.content, &sealer)
             entries[set.key] = FoundEntry(
@@ -94,7 +94,7 @@ struct ZoneContents {
     private func restoringMarks(of set: FoundSet) -> FoundSet {
         guard set.comments.contains(where: { $0.account != account }), let content = set.content
         else { return set }
-        let marks = [cluster, interim].compactMap { $0.map { Mark.comment(content, of: $0) } }
+        let marks = ([cluster] + former.ids).map { Mark.comment(content, of: $0) }
         let comments = set.comments.filter { !$0.account.isEmpty || !$0.content.isEmpty }
         return set.commented(
             comments.map { comment in
@@ -105,7 +105,7 @@ struct ZoneContents {
     private func registryEntry(of set: FoundSet) -> (RecordSetKey, RegistryEntry)? {
         RegistryEntry.read(
             set.key, text: set.registryText, ttlSeconds: set.ttlSeconds, cluster: cluster,
-            interim: interim)
+            former: former)
     }
 
     private func marks(of set: FoundSet) -> [Mark] {

@@ -25,7 +25,7 @@ struct ZoneRecords: Sendable {
     /// - Parameter list: everything that the provider has, of this zone and of others.
     init(
         _ list: [Endpoint], apex: DomainName, inner: [DomainName] = [], cluster: ClusterID,
-        interim: ClusterID? = nil
+        former: FormerClusters = FormerClusters()
     ) {
         self.apex = apex
         self.inner = inner
@@ -38,7 +38,7 @@ struct ZoneRecords: Sendable {
             cuts.recordSet(key, hosts: hosts.compactMap { DomainName(wire: $0) })
             let text = Self.onlyText(found)
             let entry = RegistryEntry.read(
-                key, text: text, ttlSeconds: 0, cluster: cluster, interim: interim)
+                key, text: text, ttlSeconds: 0, cluster: cluster, former: former)
             if let (marked, entry) = entry, registry[marked]?.isForeign != true {
                 registry[marked] = entry
             }
@@ -129,11 +129,11 @@ extension ZoneRecords {
     /// - Parameter wanted: sets that are to be written; their marks may be there already.
     /// - Parameter ttls: the TTLs of sets for which the provider reports none.
     func entries(
-        cluster: ClusterID, interim: ClusterID? = nil, kept: [RecordSetKey: String],
+        cluster: ClusterID, former: FormerClusters = FormerClusters(), kept: [RecordSetKey: String],
         completed: [RecordSetKey: WrittenMark], wanted: Set<RecordSetKey>,
         ttls: [RecordSetKey: UInt32]
     ) -> [RecordSetKey: FoundEntry<RecordSet>] {
-        var sealer = Sealer(cluster: cluster, interim: interim)
+        var sealer = Sealer(cluster: cluster, former: former)
         var entries: [RecordSetKey: FoundEntry<RecordSet>] = [:]
         for key in endpoints.keys where !isMark(key) {
             if case .another(let mark) = registry[key] {

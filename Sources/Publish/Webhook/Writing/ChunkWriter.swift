@@ -281,7 +281,7 @@ extension ChunkWriter {
         // Another mark is tried each time, since the host may refuse one for its name.
         let done = Set(outcome.done)
         let keys = kept.keys.sorted()
-        var sealer = Sealer(cluster: sender.settings.cluster, interim: sender.settings.interim)
+        var sealer = Sealer(cluster: sender.settings.cluster, former: sender.settings.former)
         var changes = (keys.filter(done.contains) + keys.filter { !done.contains($0) })
             .filter { describes(kept[$0], $0, &sealer) }.compactMap(keptMarkChange)[...]
         if !storesTexts, sender.end > .now, let first = changes.popFirst() {

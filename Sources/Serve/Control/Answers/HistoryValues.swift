@@ -17,6 +17,8 @@ package struct HistoryValues: Codable, Hashable, Sendable {
         case guestAddress = "guest_address"
         case guestHidden = "guest_hidden"
         case guestShown = "guest_shown"
+        /// A guest has taken the place of the one in `key`.
+        case guestMoved = "guest_moved"
         /// What the operator has set for a guest.
         case guestOverrides = "guest_overrides"
         case claim
@@ -118,7 +120,7 @@ extension HistoryValues.Topic {
         switch self {
         case .recordSet, .recordComment, .unpublishedRecordSet, .furtherRecordSets: .record
         case .zone, .soa: .zone
-        case .guest, .guestAddress, .guestHidden, .guestShown, .guestOverrides: .guest
+        case .guest, .guestAddress, .guestHidden, .guestShown, .guestMoved, .guestOverrides: .guest
         case .claim, .interimClaim, .entry: .claim
         case .device: .device
         case .setting, .networkSetting, .waitingSetting, .updateKey, .updateKeySecret: .setting

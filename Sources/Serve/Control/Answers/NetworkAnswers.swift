@@ -193,6 +193,9 @@ package struct NetworkListAnswer: Codable, Hashable, Sendable {
     package let index: LogIndex
     /// Sorted by routing domain and prefix.
     package let networks: [NetworkSummary]
+    /// What a claim gives as its `subnet` to get its site's default network. It is there if this
+    /// host's site had only one declared network before the sites were joined.
+    package var defaultSubnet: String?
 
     package init(index: UInt64, networks: [NetworkSummary]) {
         self.index = index

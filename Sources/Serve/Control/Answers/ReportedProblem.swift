@@ -27,7 +27,8 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
     /// - Name: ProblemAction
     package struct Action: Codable, Hashable, Sendable {
         /// "name_network", "set_address", "rename", "hide", "approve", "review_plan",
-        /// "forget_missing", "move_entry" or "configure_resolver". Later versions add more.
+        /// "forget_missing", "move_entry", "move_guest" or "configure_resolver". Later versions add
+        /// more.
         package let kind: String
         /// With "name_network": the network's name, or one that it could have.
         package var network: String?
@@ -41,6 +42,10 @@ package struct ReportedProblem: Codable, Hashable, Sendable {
         package var address: String?
         /// The address to move that entry to.
         package var newAddress: String?
+        /// With "move_guest": the guest that gives its place up, such as "lab:100".
+        package var guest: String?
+        /// The guest that takes its place.
+        package var newGuest: String?
         /// With "configure_resolver": the name of its recipe, if its program is known.
         package var recipe: String?
 

@@ -8,6 +8,8 @@ package struct SiteListAnswer: Codable, Hashable, Sendable {
     package let sites: [ListedSite]
     /// The name that this installation gets by default when it invites the first site.
     package let proposedName: String?
+    /// The site that was there before the others; missing while it is the only one.
+    package var firstSite: String?
 
     package init(index: UInt64, time: UInt64, sites: [ListedSite], proposedName: String? = nil) {
         self.index = index
@@ -31,6 +33,8 @@ package struct ListedSite: Codable, Hashable, Sendable {
     package var isOwn = false
     /// The names of its members, sorted.
     package var hosts: [String] = []
+    /// How many of them vote. Only home's do, except while home moves.
+    package var voters = 0
     /// The number of its guests.
     package var guests = 0
     package var logins: SiteLogins = .nothing
@@ -61,7 +65,8 @@ package struct SiteInviteAnswer: Codable, Hashable, Sendable {
     }
 }
 
-/// The answer of `POST /v1/sites/join`: what joining does. Each list has at most `listLimit` items.
+/// The answer of `POST /v1/sites/join`: what joining does. Lists other than `collisions` have at
+/// most `listLimit` items.
 package struct SiteJoinAnswer: Codable, Hashable, Sendable {
     package let site: String
     package let home: String
@@ -79,8 +84,17 @@ package struct SiteJoinAnswer: Codable, Hashable, Sendable {
     package var renameCount = 0
     /// The names that its guests lose.
     package var lostNames: [String] = []
-    /// The names that guests get since only the other side has a domain for their network.
-    package var gainedNames: [String] = []
+    /// The guests of any site that are hidden, since only the other side has a domain for their
+    /// network.
+    package var hiddenGuests: [String] = []
+    /// What people have made here, and what comes along: "3 entries", "1 claim".
+    package var brings: [String] = []
+    /// What does not come along, a sentence each.
+    package var leftBehind: [String] = []
+    /// What keeps this installation from joining. Without a dry run, the request then fails.
+    package var collisions: [JoinCollision] = []
+    /// Their number.
+    package var collisionCount = 0
     /// The prefixes that another site has too.
     package var networks: [CommonPrefix] = []
     /// The zones that resolvers have to forward from now on, beside those that they do.
@@ -92,6 +106,8 @@ package struct SiteJoinAnswer: Codable, Hashable, Sendable {
 
     /// The most items in a list.
     package static let listLimit = 20
+    /// The most collisions that are listed.
+    package static let collisionLimit = 100
 
     package init(site: String, home: String) {
         self.site = site
@@ -102,12 +118,25 @@ package struct SiteJoinAnswer: Codable, Hashable, Sendable {
 /// A domain that a site gives up.
 package struct LeftDomain: Codable, Hashable, Sendable {
     package let name: String
-    /// Until when its names are answered, in seconds since 1970; missing if they end at once.
+    /// Until when its names are answered, in seconds since 1970; missing if its zone stays.
     package let endsAt: UInt64?
 
     package init(name: String, endsAt: UInt64?) {
         self.name = name
         self.endsAt = endsAt
+    }
+}
+
+/// Something that cannot be merged with what the other sites have.
+package struct JoinCollision: Codable, Hashable, Sendable {
+    /// The thing, and what is in its way.
+    package let summary: String
+    /// What ends the collision, at the joining installation unless it says otherwise.
+    package let remedy: String
+
+    package init(_ summary: String, remedy: String) {
+        self.summary = summary
+        self.remedy = remedy
     }
 }
 
@@ -190,4 +219,45 @@ package struct SiteRemoveAnswer: Codable, Hashable, Sendable {
     package var signedZones: [String] = []
 
     package init(site: String) { self.site = site }
+}
+
+/// The answer of `GET /v1/sites/settings`.
+package struct SiteSettingsAnswer: Codable, Hashable, Sendable {
+    /// The log index of the state that this answer describes.
+    package let index: LogIndex
+    /// The file that would count.
+    package let path: String
+    /// What would change if this host's site were home, a sentence each.
+    package var differences: [String] = []
+    /// Whether the mappings of networks to domains are among that.
+    package var hasOtherMappings = false
+    /// What this host does by settings that count only at its own site, such as "mail".
+    package var duties: [String] = []
+
+    package init(index: UInt64, path: String) {
+        self.index = index
+        self.path = path
+    }
+}
+
+/// The answer of `POST /v1/sites/set-home`.
+package struct SiteHomeAnswer: Codable, Hashable, Sendable {
+    package let site: String
+    /// The site that was home before the request.
+    package let formerHome: String
+    /// What the site's hosts lack, a sentence each. Without a dry run, the request then fails.
+    package var missing: [String] = []
+    /// The file at the site in which to put that right.
+    package var path: String?
+    /// The lines that it needs in place of its mappings, if those differ.
+    package var mappings: [String] = []
+    /// What the former home's hosts do by their own settings, and the site's do not.
+    package var duties: [String] = []
+    /// The declared services whose names no longer lead to the former home's guests.
+    package var services: [String] = []
+
+    package init(site: String, formerHome: String) {
+        self.site = site
+        self.formerHome = formerHome
+    }
 }

@@ -108,8 +108,8 @@
  * @typedef {{ansible_host: string, pipam_vmid: number, pipam_type: string, pipam_node: string,
  *   pipam_site?: string, pipam_status: string}} InventoryVariables
  * @typedef {{type: string, data: string, is_first: boolean}} KeepingRecord
- * @typedef {{name: string, is_home: boolean, is_own: boolean, hosts: string[], guests: number,
- *   logins: string, silent_since?: number}} ListedSite
+ * @typedef {{name: string, is_home: boolean, is_own: boolean, hosts: string[], voters: number,
+ *   guests: number, logins: string, silent_since?: number}} ListedSite
  * @typedef {{first_index: number, last_index: number, size_octets: number}} LogSize
  * @typedef {{code: string, title: string, subjects: string[]}} MutedCode
  * @typedef {{endpoints: string[], zones: number, problem?: string, remedy?: string,
@@ -121,7 +121,7 @@
  * @typedef {{index: number, outcome: string, name: string, prefix: string,
  *   network?: NetworkSummary, named_guests: number, held?: HeldSettings,
  *   edit?: EditReport}} NetworkChangeAnswer
- * @typedef {{index: number, networks: NetworkSummary[]}} NetworkListAnswer
+ * @typedef {{index: number, networks: NetworkSummary[], default_subnet?: string}} NetworkListAnswer
  * @typedef {{kind: string, place: string, fields: string[]}} NetworkOrigin
  * @typedef {{index: number, prefix: string, host: string, sender: string, asked: number,
  *   total: number, next?: string, devices: ScannedDevice[], proxies: string[]}} NetworkScanAnswer
@@ -137,7 +137,8 @@
  *   code?: string}} Pending
  * @typedef {{plans: ZonePlan[], settings?: HeldSettings, fingerprint?: number}} PlanAnswer
  * @typedef {{kind: string, network?: string, prefix?: string, routing_domain?: string,
- *   domain?: string, address?: string, new_address?: string, recipe?: string}} ProblemAction
+ *   domain?: string, address?: string, new_address?: string, guest?: string, new_guest?: string,
+ *   recipe?: string}} ProblemAction
  * @typedef {{summary: string, advice: string[], guest?: string, details?: ProblemSentence,
  *   remedies: ProblemRemedy[]}} ProblemExplanation
  * @typedef {{index: number, problems: ReportedProblem[], mutes: MutedCode[]}} ProblemListAnswer
@@ -183,8 +184,8 @@
  *   networks: NetworkSummary[], records: FoundRecord[], hosts?: HostSummary[], order?: string[],
  *   guest_count: number, is_cut: boolean}} SearchAnswer
  * @typedef {{text: string, command?: string[], is_unbroken?: boolean}} SentencePart
- * @typedef {{index: number, time: number, sites: ListedSite[],
- *   proposed_name?: string}} SiteListAnswer
+ * @typedef {{index: number, time: number, sites: ListedSite[], proposed_name?: string,
+ *   first_site?: string}} SiteListAnswer
  * @typedef {{index: number, size_octets: number, taken_at?: number}} SnapshotSize
  * @typedef {{name: string, state: string, last_success_at?: number, problem?: string,
  *   remedy?: string}} Source

@@ -64,6 +64,7 @@ extension ProblemSamples {
             .guestAddressContradicted(
                 guest, set: try address("10.0.5.229"), found: own, on: "net0",
                 source: "its guest agent"),
+            .guestCopied(guest, of: 104, which: .stopped),
             .guestAliasTaken(
                 guest, alias: "films", name: try name("films.example.com"), holder: "first (CT 196)"
             ),

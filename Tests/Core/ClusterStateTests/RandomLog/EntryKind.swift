@@ -47,7 +47,7 @@ enum EntryKind: Hashable {
     }
 
     enum Edits: CaseIterable {
-        case guest, hide, entries, undo, forget, mute, watch, unwatch, dismissStep
+        case guest, hide, move, entries, undo, forget, mute, watch, unwatch, dismissStep
     }
 
     enum Keys: CaseIterable { case add, setRights, remove, reseal, replaceSecret, update }
@@ -155,6 +155,7 @@ extension Edit {
     fileprivate var kind: EntryKind.Edits {
         switch self {
         case .guest: .guest
+        case .move: .move
         case .entries: .entries
         case .undo: .undo
         case .forget: .forget

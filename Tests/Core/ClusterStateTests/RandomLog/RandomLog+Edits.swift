@@ -19,6 +19,12 @@ extension RandomLog {
             return guest().map {
                 .hideGuest(GuestHiding($0.guest.id, isHidden: $0.hiding == nil, comment: "why"))
             }
+        case .move:
+            guard state.rules.movesGuests, let old = guest()?.guest, let new = guest()?.guest else {
+                return nil
+            }
+            let vmid = pick(state.destroyedGuests.map(\.vmid) + [old.id.vmid]) ?? old.id.vmid
+            return state.move(from: vmid, to: new).map { .edit(.move($0)) }
         case .entries:
             var edit = try entryEdit()
             if state.rules.importsPools, oneIn(3) { edit.networks = [try poolChange()] }

@@ -26,9 +26,12 @@ extension RandomLog {
         addition.homeAuthorities = ["the CA of \(home)"]
         addition.content.authorities = ["the CA of \(site)"]
         addition.content.rules = SiteRules(state.settings.naming)
-        addition.content.guests = [try ClusterUnderTest.report(100, on: "pve1", "\(address())")]
+        addition.networkNames = ["lan": try pool()]
+        var own = try ClusterUnderTest(["pve1"], level: state.level)
+        try own.apply(
+            .reportGuests([try ClusterUnderTest.report(100, on: "pve1", "\(address())")]), by: 1)
         addition.separatePorts = oneIn(2) ? ["vmbr9"] : []
-        try submit(.addSite(addition))
+        for command in addition.commands(bringing: own.state, as: 1) { try submit(command) }
         guard state.sites.contains(site) else { return }
         let number = newNumber()
         let member = Member(
@@ -57,6 +60,9 @@ extension RandomLog {
             .close(untilSeconds: cluster.time + 300), .close(untilSeconds: 0),
         ]
         for change in changes { try submit(.changeSite(change)) }
+        if oneIn(3) {
+            for next in [site, state.sites.home] { try submit(.changeSite(.makeHome(next))) }
+        }
         let gone = Set(state.members(at: site).map(\.replica))
         guard oneIn(2), gone.isDisjoint(with: state.voters) else { return }
         let change = try MembershipChange(

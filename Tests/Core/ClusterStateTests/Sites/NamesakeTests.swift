@@ -82,6 +82,21 @@ import Zones
         try expect(web: "10.0.1.100", lab: "10.0.2.101")
     }
 
+    @Test(arguments: [false, true])
+    mutating func notesTakeNoNameFromAWithdrawnGuest(isService: Bool) throws {
+        sites.cluster.settings.naming.withdrawsStopped = true
+        try configure()
+        try sites.see(100, at: .office, "web") { $0.runState = .stopped }
+        try sites.see(102, at: .lab, "trial") {
+            if isService { $0.settings.service = "web" } else { $0.settings.aliases = ["web"] }
+        }
+        try sites.cluster.restart()
+        #expect(!sites.state.zones.hasRecords(at: try StateUnderTest.name("web.example.com")))
+        try sites.see(100, at: .office, "web")
+        try expect(web: "10.0.1.100", lab: "10.0.2.101")
+        #expect(try sites.addresses("trial") == ["10.0.2.102"])
+    }
+
     @Test mutating func aGuestThatIsMadeAnewInTimeKeepsTheNameAtItsSite() throws {
         try sites.destroy(100, at: .office)
         try expect(web: "10.0.1.100", lab: "10.0.2.101")

@@ -101,6 +101,25 @@ import Testing
         #expect(counts == [0, 1, 1, 0])
     }
 
+    @Test(arguments: [TwoSites.Site.office, .lab])
+    func aHeardAddressIsJudgedByTheBridgesOfItsOwnSite(site: TwoSites.Site) throws {
+        var sites = try TwoSites {
+            var lan = Network(try #require(CIDR("10.0.1.0/24")))
+            lan.name = "lan"
+            lan.bridges = ["vmbr0"]
+            $0.settings.networks = [lan]
+            try $0.apply(.configure($0.settings), by: 1)
+        }
+        try sites.see(100, at: site, "quiet") { $0.interfaces[0].addresses = [] }
+        let guest = try #require(sites.guest(100, at: site)).guest
+        let heard = HeardAddress(
+            try #require(IPAddress("10.0.2.7")), evidence: .announcement, sinceSeconds: 0)
+        var validator = HeardAddressValidator(sites.state)
+        #expect(
+            validator.rejection(of: heard, on: guest.interfaces[0], of: guest)
+                == (site == .office ? .otherNetwork : nil))
+    }
+
     @Test func aClaimIsForTheGuestOfItsOwnSite() throws {
         var sites = try TwoSites()
         let address = try #require(IPAddress("10.0.2.100"))

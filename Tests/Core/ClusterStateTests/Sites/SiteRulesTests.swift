@@ -84,26 +84,6 @@ import Zones
         #expect(try sites.addresses("wiki") == ["10.0.2.100"])
     }
 
-    @Test func theEarlierOfTwoNamesakesKeepsItsName() throws {
-        var lab = try ClusterUnderTest(["pve"])
-        for number: UInt32 in [105, 101] {
-            var report = try ClusterUnderTest.report(number, on: "pve", "10.0.2.\(number)")
-            report.guest.name = "web"
-            try lab.apply(.reportGuests([report]), by: 1)
-        }
-        var addition = SiteAddition(TwoSites.Site.lab.id, beside: TwoSites.Site.office.id)
-        addition.content.guests = lab.state.guestsBySeniority(at: .lone).map {
-            $0.report(under: lab.state.rules)
-        }
-        var office = try ClusterUnderTest(["pve"])
-        try office.apply(.addSite(addition), by: 1)
-        try office.restart()
-        #expect(
-            office.state.zones.set(try StateUnderTest.key("web.example.com"))?.presentations == [
-                "10.0.2.105"
-            ])
-    }
-
     @Test func trustEndsWithTheSitesOwnNetworks() throws {
         let infra = NamingPolicy.Mapping(
             domain: try StateUnderTest.name("infra.example.com"),

@@ -1,5 +1,6 @@
 """Several Proxmox installations that are one pipam."""
 
+import re
 import socket
 
 import guest_frames
@@ -13,10 +14,10 @@ from problem_cases.hearing import open_tap
 RECOVER = "pipamctl cluster recover --yes-i-lost-the-majority"
 
 
-def with_shop(lab: Lab) -> Installation:
+def with_shop(lab: Lab, **options) -> Installation:
     lab.start()
     lab.set_up()
-    shop = Installation(lab, "shop")
+    shop = Installation(lab, "shop", **options)
     shop.start()
     shop.join(lab.leader)
     return shop
@@ -124,3 +125,56 @@ def a_network_in_a_sites_own_file_is_taken_out(lab: Lab) -> None:
     problem.says("take it out")
     shop.configure({"network": None})
     problem.ends()
+
+
+@case(hosts=1, bare=True, slow=True)
+def a_site_brings_its_data_once_nothing_collides(lab: Lab) -> None:
+    lab.start()
+    lab.set_up()
+    shop = Installation(lab, "shop")
+    shop.start()
+    claim = "pipamctl address claim lan --print address --key"
+    for host, first in ((lab.leader, 50), (shop.host, 60)):
+        host.run(f"pipamctl network add lan {NETWORK} --range 10.0.5.{first}-10.0.5.{first + 9}")
+        host.run("pipamctl address add 10.0.5.9 --name printer --note attic")
+    lab.leader.run("pipamctl address add 10.0.5.8 --name nas")
+    for command in (
+        "address add 10.0.5.8 --name tv",
+        f"record add txt.{shop.domain} TXT kept",
+        "zone add own.example",
+        "record add www.own.example A 192.0.2.1",
+        "guest set 101 --alias till",
+        "problem mute guest_no_agent 101",
+    ):
+        shop.host.run(f"pipamctl {command}")
+    address = shop.host.run(f"{claim} db")
+    key = shop.host.run(f"pipamctl key add router --for kea --zone {shop.domain}")
+    token = shop.invitation(lab.leader)
+    said = shop.host.type("pipamctl site join -", paste=token, refused="nothing was changed")
+    assert "brings along 2 entries, 2 records, 1 zone, 1 claim" in said, said
+    assert "pipamctl address remove 10.0.5.8" in said and "1 collision" in said, said
+    shop.host.run("pipamctl address set 10.0.5.8 --address 10.0.5.7")
+    shop.host.type("pipamctl site join -", paste=token)
+    for host in (lab.leader, shop.host):
+        assert host.run(f"{claim} db") == address
+        assert host.dns.resolve(f"tv.{DOMAIN}") == ["10.0.5.7"]
+        assert host.dns.resolve(f"tv.{shop.domain}")[-1] == "10.0.5.7"
+        assert host.dns.resolve(f"till.{DOMAIN}")[-1] == "10.0.5.2"
+        assert host.dns.resolve("www.own.example") == ["192.0.2.1"]
+        assert "kept" in host.ctl("record", "list")
+    secret = re.search(r"[\w+/]{43}=", key)[0]
+    assert secret in lab.leader.run("pipamctl key set router")
+    becomes("no problem is left", shop.host.problems, [])
+
+
+@case(hosts=1, bare=True, slow=True)
+def a_removed_host_does_not_leave_for_its_site(lab: Lab) -> None:
+    lab.start()
+    lab.set_up()
+    shop = Installation(lab, "shop", count=2)
+    shop.start()
+    shop.join(lab.leader)
+    lab.leader.type("pipamctl cluster remove shop:pve2")
+    removed = shop.hosts[1]
+    wait("a refusal", lambda: removed.shell("pipamctl site leave --yes", refused="no member"))
+    assert "shop" in lab.leader.ctl("site", "list")

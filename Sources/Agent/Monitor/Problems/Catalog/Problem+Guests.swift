@@ -97,20 +97,42 @@ extension Problem {
 
     /// Another guest, the heir, has the name that a guest's aliases led to.
     static func aliasesLost(
-        _ aliases: [String], of owner: String, to heir: (vmid: VMID, label: String),
+        of former: (vmid: VMID, label: String), to heir: (vmid: VMID, label: String),
         name: DomainName, in zone: DomainName
     ) -> Problem {
-        let options = aliases.flatMap { ["--alias", $0] }
-        return Problem(
+        Problem(
             .recordTargetMissing, .zone("\(zone)"),
             """
-            the aliases of \(owner) are not answered, since \(heir.label) has its name \
+            the aliases of \(former.label) are not answered, since \(heir.label) has its name \
             \(domain: name)
             """,
+            remedies: [.move(former.vmid, to: heir.vmid, after: "to hand them over")])
+    }
+
+    static func guestCopied(_ copy: Guest, of original: VMID, which fate: GuestCopy.Fate) -> Problem
+    {
+        let clause =
+            switch fate {
+            case .running: "which runs and keeps everything"
+            case .stopped: "which is stopped"
+            case .destroyed: "which was destroyed"
+            case .silent: "whose site does not answer"
+            }
+        let vmid = copy.id.vmid
+        return Problem(
+            .guestCopied, .guest(vmid),
+            "\(copy.label) has the name and MAC address of guest \(original), \(clause)",
             remedies: [
-                """
-                to hand them over, run `pipamctl guest set \(heir.vmid) --replace \(words: options)`
-                """
+                .move(original, to: vmid, after: "to give it that guest's edits and claims"),
+                "if it is only a test, run `pipamctl problem mute guest_copied \(vmid)`",
             ])
+    }
+}
+
+extension Remedy {
+    fileprivate static func move(_ old: VMID, to new: VMID, after start: Phrase) -> Remedy {
+        Remedy(
+            "\(start), run `pipamctl guest move \(old) \(new)`",
+            action: .moveGuest(from: "\(old)", to: "\(new)"))
     }
 }

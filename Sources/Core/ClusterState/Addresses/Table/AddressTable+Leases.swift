@@ -36,7 +36,9 @@ extension AddressTable {
                 && state.guests(using: address).allSatisfy { id in
                     let stamp = state.guests[id]?.addressStamps[
                         state.publishedAddress(for: address)]
+                    // The claim of a site that has joined has an index from another log.
                     return claim.grantedAtIndex + state.orderOffset < stamp?.order ?? .max
+                        || claim.site != .lone && claim.grantedAtSeconds < stamp?.seconds ?? 0
                 }
         case .host, .otherHostLink, .guest, .gateway, .record, .keyRecord, .nameServer, .device,
             .behind:

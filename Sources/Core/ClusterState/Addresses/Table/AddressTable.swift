@@ -146,7 +146,7 @@ struct GuestUse {
     /// Templates never run, NICs missing from the Proxmox configuration may be on internal
     /// networks, and a virtual router's address is meant to be shared.
     var isExclusive: Bool {
-        !entry.guest.isTemplate && !interface.isOtherNIC && !address.isLinkLocal
+        !entry.guest.isTemplate && !entry.isDouble && !interface.isOtherNIC && !address.isLinkLocal
             && observations.contains { $0.deviceMAC == nil && !$0.isGivenUp }
     }
 

@@ -113,6 +113,21 @@ export const askToUnset = ({ vmid, site, fingerprint: seen }, request, what) =>
     done: `You no longer set ${what}.`,
   });
 
+/** @param {import('../types.js').ProblemAction} action */
+export function askToMoveGuest({ guest = '', new_guest = '' }) {
+  const [vmid, site] = guest.split(':').reverse();
+  const [to, to_site] = new_guest.split(':').reverse();
+  return askToConfirm(
+    `/v1/guests/${vmid}/move`,
+    { site, to_vmid: Number(to), to_site },
+    {
+      question: `Let ${new_guest} take the place of ${guest}?`,
+      verb: 'Move',
+      done: `${new_guest} has taken the place of ${guest}.`,
+    },
+  );
+}
+
 export const askToForgetMissing = () =>
   askToConfirm(
     '/v1/missing-guests/forget',

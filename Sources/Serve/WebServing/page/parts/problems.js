@@ -5,7 +5,13 @@ import { ask } from '../dialog.js';
 import { andMore, button, buttons, element, link, muted, note, section, table } from '../dom.js';
 import { askToMoveEntry } from '../forms/address.js';
 import { change } from '../forms/change.js';
-import { askToForgetMissing, askToHide, askToRename, askToSetAddress } from '../forms/guest.js';
+import {
+  askToForgetMissing,
+  askToHide,
+  askToMoveGuest,
+  askToRename,
+  askToSetAddress,
+} from '../forms/guest.js';
 import { askToNameNetwork } from '../forms/network.js';
 import { askToApprove } from '../forms/plan.js';
 import { askToConnectResolver } from '../forms/resolver.js';
@@ -75,6 +81,8 @@ function mendOf(action, { subject = {} }, guest) {
       return guest && { text: 'Hide', act: () => askToHide(guest) };
     case 'forget_missing':
       return { text: 'Forget them', act: askToForgetMissing };
+    case 'move_guest':
+      return { text: 'Let it take over', act: () => askToMoveGuest(action) };
     case 'move_entry':
       return { text: 'Move it', act: () => askToMoveEntry(action) };
     case 'approve':

@@ -114,6 +114,7 @@ const CLAUSES = {
   guest_address: guestAddressClause,
   guest_hidden: (item) => `${guestLabel(item)} was hidden`,
   guest_shown: (item) => `${guestLabel(item)} was published again`,
+  guest_moved: (item) => `${guestLabel(item)} moved from ${item.values.key}`,
   guest_overrides: (item) => `${guestLabel(item)} ${gainsAndLosses(item.values)}`,
   claim: claimClause,
   entry: entryClause,

@@ -126,7 +126,7 @@ extension Home {
             ) {
                 try await $0.entries.set(request)
             }
-        case .configureResolver: return false
+        case .configureResolver, .moveGuest: return false
         case nil where problem.code == .guestNameTaken:
             // Another guest has its address. In pipam, the remedy offers only to hide it.
             return try await act(onGuestOf: problem)

@@ -1,46 +1,56 @@
 import Inventory
-package import Records
+import Problems
+import Records
 import Zones
 
 extension ReplicatedState {
-    /// What people have made in this installation beyond what `pipamctl setup` does, which joining
-    /// another one would lose: each kind with its number.
+    /// What people have made in this installation beyond what `pipamctl setup` does: each kind that
+    /// there is, with its number.
     package var ownData: [(kind: OwnData, count: Int)] {
-        let redirected = Set(redirectionsOfSetup.map(\.key.owner))
         let statics = zones.statics
+        let redirected = statics.zones.keys.filter {
+            FormerDomains.isRedirectedBySetup($0, in: self)
+        }
         let ofEntries = Set(entries.all.values.flatMap(\.recordKeys))
-        let file = fileSettings
-        let domains = Set(file.naming.mappings.map(\.domain))
+        let ofOperator = statics.sets.count {
+            !ofEntries.contains($0.key)
+                && !($0.key.type == .dname && redirected.contains($0.key.owner))
+        }
         let counts: [OwnData: Int] = [
             .entry: entries.all.count,
-            .record: provisionMetadata.count
-                + statics.sets.count {
-                    !ofEntries.contains($0.key)
-                        && !($0.key.type == .dname && redirected.contains($0.key.owner))
-                },
+            .record: ofOperator + provisionMetadata.count + zones.provisioned.keyed.all.count,
+            .zone: statics.zones.count - redirected.count,
             .claim: claims.count,
-            .zone: statics.zones.keys.count { !redirected.contains($0) }
-                + (domains.isEmpty ? 0 : file.naming.zones.count { !domains.contains($0) }),
-            .signedZone: zones.signed.count,
-            .network: file.networks.count
+            .network: fileSettings.networks.count
                 + configuredSettings.addedNetworks.count { !$0.isOnlyShared },
             .guestEdit: guests.values.count(where: \.isEdited),
             .key: updateKeys.count,
-            .provider: file.providerNames.count,
+            .mute: mutes.count,
         ]
         return OwnData.allCases.map { ($0, counts[$0] ?? 0) }.filter { $0.count > 0 }
     }
 
-    /// The DNAME records with which setup has redirected former domains, sorted.
-    package var redirectionsOfSetup: [RecordSet] {
-        zones.statics.zones.keys.sorted().filter { FormerDomains.isRedirectedBySetup($0, in: self) }
-            .compactMap { zones.statics.sets[RecordSetKey(owner: $0, type: .dname)] }
+    /// Takes out what another pipam has no use for, and all secrets.
+    package mutating func trimForJoining() {
+        trimForBackup()
+        removeGuestNotes()
+        secrets = []
+        revisions = []
+        proposalLedgers = [:]
+        staticIndex.zoneChanges = [:]
+        staticIndex.stagedImports = [:]
+        replaceKeySecrets(by: [:])
+    }
+
+    /// Gives the keys for dynamic updates these encrypted secrets, by name, and the others none.
+    package mutating func replaceKeySecrets(by sealed: [String: [UInt8]]) {
+        for name in updateKeys.keys { updateKeys[name]?.sealedSecret = sealed[name] ?? [] }
     }
 }
 
 /// A kind of thing that people make.
 package enum OwnData: CaseIterable, Sendable {
-    case entry, record, claim, zone, signedZone, network, guestEdit, key, provider
+    case entry, record, zone, claim, network, guestEdit, key, mute
 }
 
 extension AddedNetwork {
@@ -61,6 +71,6 @@ extension ClusterSettings {
             naming.selection.translations.isEmpty ? nil : "ip_map",
             naming.reservedNames.isEmpty ? nil : "dns.reserved_names",
         ]
-        return (Set(ofMappings).sorted() + others.compactMap(\.self)).map { "the setting \($0)" }
+        return (Set(ofMappings).sorted() + others.compactMap(\.self))
     }
 }

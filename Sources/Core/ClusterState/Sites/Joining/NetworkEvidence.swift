@@ -1,7 +1,7 @@
 package import Inventory
 
 /// What one site knows of a network, to tell whether another site's with that prefix is the same.
-package struct NetworkEvidence: Codable, Hashable, Sendable {
+package struct NetworkEvidence: Hashable, Sendable {
     /// The prefix.
     package let prefix: String
     /// The bridges and VLANs that it is on: "vmbr1", "vmbr0.20".
