@@ -162,7 +162,7 @@ extension ProblemCode {
         remedies: "start the program that reads dnstap, or unset nameserver.dnstap")
     package static let pageNarrowed = Self(
         "page_narrowed", .notice, .agent, title: "Page reaches fewer clients",
-        "Since an upgrade, the page follows LISTEN_IP or the access list of Proxmox.",
+        "The page follows Proxmox's LISTEN_IP or access list, so some clients may not reach it.",
         remedies: "check that your browsers and scripts reach the page",
         "to decide it yourself, set web.listen or web.proxmox_access_list")
     package static let apiCaution = Self(

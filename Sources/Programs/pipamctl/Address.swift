@@ -157,8 +157,9 @@ struct Address: AsyncParsableCommand {
             let answer = try await common.withClient { client in
                 let text = part?.line ?? \.text
                 let list = subnet == nil ? try await client.answer(to: NetworkAPI.list()) : nil
-                guard let known = list?.networks, list?.defaultSubnet == nil else {
-                    request.subnet = list?.defaultSubnet ?? request.subnet
+                let ofSite = request.routingDomain == nil ? list?.defaultSubnet : nil
+                guard let known = list?.networks, ofSite == nil else {
+                    request.subnet = ofSite ?? request.subnet
                     try await requireHarmlessNIC(for: request, client)
                     return try await common.print(ClaimAPI.claim(request), of: client, text: text)
                 }
@@ -230,7 +231,8 @@ struct Address: AsyncParsableCommand {
         @Option(
             help: ArgumentHelp(
                 """
-                Refuse unless the address was granted at this index, which address claim printed.
+                Refuse unless the claim still has this number, which address claim prints as \
+                FENCE in a pipe, and with --json. A later claim with the same key has another one.
                 """, valueName: "index"))
         var fence: UInt64?
 

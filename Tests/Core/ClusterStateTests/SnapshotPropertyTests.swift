@@ -11,7 +11,7 @@ import Zones
 
     @Test func everyKindOfEntryIsAccepted() throws {
         var accepted: Set<EntryKind> = []
-        for seed in Self.allSeeds.prefix(Self.allSeeds.count / 4) {
+        for seed in Self.allSeeds.prefix(Self.allSeeds.count / 3) {
             accepted.formUnion(
                 try RandomLog(seed: seed).steps.filter(\.effect.isAccepted).map(\.kind))
         }

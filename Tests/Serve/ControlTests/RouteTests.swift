@@ -19,7 +19,7 @@ import control_fixture
             "/v1/cluster", "/v1/cluster?stale=false", "/v1/cluster/members",
             "/v1/cluster/members?stale=true", "/v1/config/difference", "/v1/addresses",
             "/v1/addresses?subnet=10.0.0.0/24&routing_domain=global&stale=true",
-            "/v1/addresses/export", "/v1/keys", "/v1/problems", "/v1/sites",
+            "/v1/addresses/export", "/v1/keys", "/v1/problems", "/v1/sites", "/v1/sites/settings",
             "/v1/provisioned", "/v1/networks", "/v1/networks/addresses?network=10.0.0.0/24",
             "/v1/search?text=web", "/v1/hosts", "/v1/inventory", "/v1/targets?port=9100",
             "/v1/plan?", "/v1/zones/example.com/file", "/v1/openapi.yaml", "/v1/events",
@@ -93,6 +93,8 @@ import control_fixture
             ("/v1/sites/invite", #"{"site": "lab", "home": "office"}"#),
             ("/v1/sites/join", #"{"token": "pipam1-abc", "separate": ["10.0.0.0/24"]}"#),
             ("/v1/sites/set", #"{"site": "lab", "logins": "look"}"#),
+            ("/v1/sites/set-home", #"{"site": "lab"}"#),
+            ("/v1/guests/101/move", #"{"to_vmid": 102}"#),
             ("/v1/sites/leave", nil), ("/v1/sites/remove", #"{"site": "lab"}"#),
         ]
         try await RunningServer.with { server in
@@ -104,8 +106,8 @@ import control_fixture
     }
 
     @Test func theRoutesOfThisTestAreAllThereAre() {
-        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .read }.count == 34)
-        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 65)
+        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .read }.count == 35)
+        #expect(FakeService().router.routes.filter { $0.endpoint.kind == .action }.count == 67)
     }
 
     @Test func badRequestsAreRefused() async throws {

@@ -283,13 +283,13 @@ package final class SettingsProposer: Sendable {
                 isLeader && (loaded.isShared || state.members(at: state.sites.home).count <= 1)
             let isAwaited = awaited == state.fileSettings && settings == whole
             // Proposing what is in force drops settings that wait for approval.
+            let isChanged = state.latestFileSettings != settings
             // A site that has become home still has the rules that it had beside the former one.
             let isNew =
-                state.latestFileSettings != settings
-                || state.latestSettings.naming.sites[state.sites.home] != nil
+                isChanged || state.latestSettings.naming.sites[state.sites.home] != nil
             // The cluster has this very file, as a version before 0.5.0 read it.
             let isUpgraded =
-                isLeader && isNew && state.latestFileSettings == settings.withoutZoneChoices
+                isLeader && isChanged && state.latestFileSettings == settings.withoutZoneChoices
             guard state.cluster != nil, isOwn || isAwaited || isUpgraded else { return nil }
             return Candidate(
                 settings: settings, isNew: isNew, isDue: isUpgraded || isNew && settings != proposed

@@ -11,6 +11,7 @@ extension ReplicatedState {
         let former: VMID
         /// The former guest in words.
         let owner: String
+        let aliases: [String]
     }
 
     /// The notices that offer `guest move`: one for each guest that may be meant to take another
@@ -22,6 +23,7 @@ extension ReplicatedState {
         }
         return heirs.map { heir in
             Problem.aliasesLost(
+                heir.aliases,
                 of: (heir.former, heir.owner), to: (heir.guest.vmid, label(of: [heir.guest])),
                 name: heir.name, in: zones.apex(of: heir.name) ?? .root
             ).listing(["\(heir.former)"])
@@ -42,11 +44,12 @@ extension ReplicatedState {
                     ReassignedName(finding.reason, of: entry, in: self) == nil
                 else { continue }
                 let answered = assignedNames(of: entry).filter { zones.hasRecords(at: $0.name) }
-                guard !entry.guest.overrides.aliases.allSatisfy(answered.map(\.text).contains)
-                else {
-                    return nil
+                let lost = entry.guest.overrides.aliases.filter {
+                    !answered.map(\.text).contains($0)
                 }
-                return Heir(guest: heir, name: name, former: id.vmid, owner: label(of: [id]))
+                guard !lost.isEmpty else { return nil }
+                return Heir(
+                    guest: heir, name: name, former: id.vmid, owner: label(of: [id]), aliases: lost)
             }
             return nil
         }
@@ -55,13 +58,13 @@ extension ReplicatedState {
     /// The guests that now have the name of a destroyed one, of whose aliases one is missing.
     private var heirsOfDestroyed: [Heir] {
         destroyedGuests.compactMap { gone in
-            guard !gone.isMoved,
-                gone.aliases.contains(where: { zones.holds($0) && !zones.hasRecords(at: $0) }),
+            let lost = gone.aliases.filter { zones.holds($0) && !zones.hasRecords(at: $0) }
+            guard !gone.isMoved, !lost.isEmpty,
                 let (guest, name) = gone.successor(in: self)
             else { return nil }
             return Heir(
                 guest: guest, name: name, former: gone.vmid,
-                owner: "the destroyed guest \(gone.vmid)")
+                owner: "the destroyed guest \(gone.vmid)", aliases: lost.map(\.undotted))
         }
     }
 }

@@ -96,7 +96,9 @@ struct ClaimOperations: Sendable {
         -> ClaimPool?
     {
         await store.read { state in
-            guard state.sites.home != .lone, state.claim(of: key, in: named) == nil else {
+            guard state.sites.home != .lone, state.claim(of: key, in: named) == nil,
+                state.endedClaim(of: key, in: named) == nil
+            else {
                 return nil
             }
             return state.networks.pools(everNamed: name).first {
@@ -192,8 +194,9 @@ struct ClaimOperations: Sendable {
         let site = try await store.site(named: request.site)
         let named = try await store.pool(request.subnet, request.routingDomain, at: site)
         let key = try key(request.holder, isID: request.id != nil, of: request.user)
-        let held =
-            request.site == nil ? await pool(of: key, called: request.subnet, beside: named) : nil
+        // Two sites may use one key for different guests, so only an id frees another site's claim.
+        let mayCross = request.site == nil && (action == .confirm || request.id != nil)
+        let held = mayCross ? await pool(of: key, called: request.subnet, beside: named) : nil
         let pool = await present(held ?? named, for: key)
         try await store.awaitUpgrade()
         try await admitToken(to: pool)

@@ -39,7 +39,10 @@ extension ControlStore {
                 "\(site) has no default network", remedy: "name one of pipamctl network list")
         }
         // The site's scripts go on using the name that its network had before it joined.
-        if domain == nil, let former = await read({ $0.sites[site].networkNames[text] }) {
+        let routingDomain = try domain.map(RoutingDomain.checked)
+        if let former = await read({ $0.sites[site].networkNames[text] }),
+            routingDomain == nil || routingDomain == former.routingDomain
+        {
             return former
         }
         let named = try await pool(text, domain)

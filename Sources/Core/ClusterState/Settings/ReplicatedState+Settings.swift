@@ -137,6 +137,7 @@ extension ReplicatedState {
         updateHostDomain(under: new.withAddedNetworksMerged)
         configuredSettings = new
         moveClaims(since: formerNetworks)
+        sites.followNetworks(from: formerNetworks, to: settings.networks + sdn.networks)
         settingsVersion = version
         syncIPAMLedgers()
         // The settings decide which guests IPAM servers show, and with which names.

@@ -23,6 +23,11 @@ extension ReplicatedState {
         return rederiveForHosts()
     }
 
+    /// Makes the hosts of a new home the name servers. The caller updates the zones.
+    mutating func chooseNameServers() {
+        store(mergedHosts(hosts(at: sites.home), at: sites.home), at: sites.home)
+    }
+
     /// Takes the hosts and links of the sites that the running cluster knows into a restored state.
     mutating func carryOverHosts(from running: ReplicatedState) {
         for site in Set(running.hosts.map(\.site)).sorted() {

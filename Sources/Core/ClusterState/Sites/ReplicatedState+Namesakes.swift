@@ -50,7 +50,10 @@ extension ReplicatedState {
         guard (taken, borrowed) != (entry.yieldedNames, entry.borrowedNames) else { return false }
         for name in entry.yieldedNames.subtracting(taken) {
             entry.nameStamps[name] = GuestEntry.Stamp(order: order, seconds: clockSeconds)
-            leadFormerNames(of: id.site, to: name)
+            leadFormerNames(of: id.site, at: name, isYielded: false)
+        }
+        for name in taken.subtracting(entry.yieldedNames) {
+            leadFormerNames(of: id.site, at: name, isYielded: true)
         }
         // These claims came too late, and must not count as old ones when a name changes hands.
         for name in taken { entry.nameStamps[name] = nil }
@@ -60,15 +63,16 @@ extension ReplicatedState {
         return true
     }
 
-    /// Lets the aliases in a site's former domain follow its guest from "web-lab" to "web".
-    private mutating func leadFormerNames(of site: SiteID, to name: DomainName) {
+    /// Lets the aliases in a site's former domain follow its guest between "web" and "web-lab".
+    private mutating func leadFormerNames(of site: SiteID, at name: DomainName, isYielded: Bool) {
         guard let domain = name.parent,
             let marked = HostLabel(name.firstLabelText)?.marked(with: site).name(in: domain)
         else { return }
+        let (old, target) = isYielded ? (name, marked) : (marked, name)
         for key in formerNames(of: site) {
-            guard let alias = zones.statics.sets[key], alias.data == [marked.wire] else { continue }
+            guard let alias = zones.statics.sets[key], alias.data == [old.wire] else { continue }
             let new = RecordSet(
-                owner: key.owner, type: key.type, ttlSeconds: alias.ttlSeconds, data: [name.wire])
+                owner: key.owner, type: key.type, ttlSeconds: alias.ttlSeconds, data: [target.wire])
             setStatic(
                 new, at: StaticKey(key), comment: SiteMerge.comment(forFormerNameOf: site), by: nil)
         }

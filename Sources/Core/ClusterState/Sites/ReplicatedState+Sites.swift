@@ -134,7 +134,8 @@ extension ReplicatedState {
         }
         guard !members(at: site).isEmpty else { return (.refused(.unknownSite(site)), []) }
         moveHome(to: site)
-        return (.done, setHosts(hosts(at: site), at: site) + rederive())
+        chooseNameServers()
+        return (.done, rederive())
     }
 
     /// Makes one of the sites home. The settings are no longer those of the former home's file, so

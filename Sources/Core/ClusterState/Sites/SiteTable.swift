@@ -74,6 +74,18 @@ package struct SiteTable: Hashable, Sendable {
         details[site] = nil
     }
 
+    /// Lets the former names of networks follow them to another prefix, or end with them.
+    mutating func followNetworks(from former: [Network], to present: [Network]) {
+        for site in all {
+            for (name, pool) in self[site].networkNames
+            where !present.contains(where: { $0.pool == pool }) {
+                guard let gone = former.first(where: { $0.pool == pool }) else { continue }
+                self[site].networkNames[name] =
+                    present.first { $0.name != nil && $0.name == gone.name }?.pool
+            }
+        }
+    }
+
     /// Takes over from the running cluster whom it trusts and hears. A backup must not bring back
     /// the CA of a site that was removed since.
     mutating func carryOverMembership(from running: SiteTable) {

@@ -163,6 +163,7 @@ extension ProblemSamples {
                 RecordSetKey(owner: printer, type: sshfp), data: "4 2 0a1b",
                 fault: try #require(sshfp.fault(in: [4, 2, 0x0A, 0x1B])), in: zone),
             .aliasesLost(
+                ["films.example.com"],
                 of: (104, "the destroyed guest 104"), to: (105, "proxy (CT 105)"),
                 name: try name("proxy.example.com"), in: zone),
         ]

@@ -73,6 +73,15 @@ import Zones
         try office.apply(.reportGuests([TwoSites.report(100, at: .office, "portal")]), by: 1)
         #expect(try answer("web.example.com") == ["10.0.2.101"])
         #expect(try answer("web.lab.example", .cname) == ["web.example.com."])
+        let renamings: [(UInt32, TwoSites.Site, String)] = [
+            (101, .lab, "till"), (100, .office, "web"), (101, .lab, "web"),
+        ]
+        for (number, site, name) in renamings {
+            try office.advance(by: 1)
+            office.state.store(try TwoSites.report(number, at: site, name))
+            _ = office.state.commitZones()
+        }
+        #expect(try answer("web.lab.example", .cname) == ["web-lab.example.com."])
     }
 
     @Test mutating func aMailRecordLeadsToNoAlias() throws {

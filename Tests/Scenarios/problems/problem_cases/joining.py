@@ -119,7 +119,8 @@ def scripts_that_claim_go_on_working(lab: Lab) -> None:
     office = lab.leader
     for host, number in ((office, 5), (shop.host, 6)):
         net = f"10.0.{number}"
-        host.run(f"pipamctl network add lan {net}.0/24 --range {net}.50-{net}.59 --bridge vmbr{number}")
+        options = f"--range {net}.50-{net}.59 --bridge vmbr{number}"
+        host.run(f"pipamctl network add lan {net}.0/24 {options}")
 
     def claim(host, words: str, part: str = "address") -> str:
         return host.run(f"pipamctl address claim {words} --print {part}").strip()
@@ -131,6 +132,13 @@ def scripts_that_claim_go_on_working(lab: Lab) -> None:
     assert claim(office, "--key ours") == "10.0.5.50"
     assert claim(shop.host, "--key theirs") == "10.0.6.51"
     assert claim(office, "lan --key db --site office") == "10.0.5.51"
+    # Neither a second release nor the next claim reaches the other site's claim with that key.
+    for _ in range(2):
+        shop.host.run("pipamctl address release lan --key db")
+    assert claim(shop.host, "lan --key db --routing-domain global") == "10.0.6.50"
+    assert "10.0.5.51" in office.ctl("address", "list")
+    office.run("pipamctl network set lan-shop --prefix 10.0.6.0/23")
+    assert claim(shop.host, "lan --key db", "cidr") == "10.0.6.50/23"
 
     shop.configure({"mapping": {shop.domain: None, DOMAIN: {"networks": [NETWORK]}}})
     wait("shop is ready", lambda: shop.host.run("pipamctl site set-home shop --dry-run"))
@@ -151,7 +159,8 @@ def a_shared_name_passes_to_the_guests_of_the_new_home(lab: Lab) -> None:
     shop.start()
     name = f"workers.{DOMAIN}"
     theirs = wait("shop's guest", lambda: shop.host.dns.resolve(f"web1.{DOMAIN}"))
-    text = f'[mapping."{DOMAIN}"]\nnetworks = [{{ cidr = "{NETWORK}", service_record = "workers" }}]\n'
+    network = f'{{ cidr = "{NETWORK}", service_record = "workers" }}'
+    text = f'[mapping."{DOMAIN}"]\nnetworks = [{network}]\n'
     lab.proxmox.settings.write_text(text)
     wait("the name at office", lambda: lab.leader.dns.resolve(name))
     shop.join(lab.leader)

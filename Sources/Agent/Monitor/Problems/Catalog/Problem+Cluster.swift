@@ -77,7 +77,7 @@ extension Problem {
         ].compactMap(\.self)
         return Problem(
             .pageNarrowed, .file(path),
-            "since the upgrade, the page \(effects.joined(separator: ", and "))",
+            "the page \(effects.joined(separator: ", and "))",
             remedies: [
                 Remedy(
                     "in \(path), set \(choices.joined(separator: ", and "))",

@@ -97,14 +97,16 @@ extension Problem {
 
     /// Another guest, the heir, has the name that a guest's aliases led to.
     static func aliasesLost(
-        of former: (vmid: VMID, label: String), to heir: (vmid: VMID, label: String),
+        _ aliases: [String], of former: (vmid: VMID, label: String),
+        to heir: (vmid: VMID, label: String),
         name: DomainName, in zone: DomainName
     ) -> Problem {
-        Problem(
+        let shown = aliases.prefix(5).joined(separator: ", ") + (aliases.count > 5 ? ", ..." : "")
+        return Problem(
             .recordTargetMissing, .zone("\(zone)"),
             """
             the aliases of \(former.label) are not answered, since \(heir.label) has its name \
-            \(domain: name)
+            \(domain: name): \(shown)
             """,
             remedies: [.move(former.vmid, to: heir.vmid, after: "to hand them over")])
     }

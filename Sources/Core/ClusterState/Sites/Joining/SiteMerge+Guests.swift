@@ -57,7 +57,7 @@ extension SiteMerge {
         let sites = joint.sites.all.filter { $0 == site || isWider }
         hiddenGuests = sites.flatMap { other in
             let (state, policy) = other == site ? (own, own.settings.naming) : (before, naming)
-            let ports = newlyNamedPorts(at: other, in: state, under: policy)
+            let ports = namedPorts(at: other, in: state, under: policy)
             return joint.guests(at: other).filter { id in
                 guard let entry = joint.guests[id], let former = state.guests[id],
                     hadNone(former, policy, state.rules)
@@ -65,7 +65,7 @@ extension SiteMerge {
                 // A stopped guest may have no address yet.
                 return !entry.nameStamps.isEmpty
                     || entry.goneAtSeconds == nil && entry.usedAddresses.isEmpty
-                        && entry.isOnly(on: ports)
+                        && entry.isOn(ports.after) && !entry.isOn(ports.before)
             }
         }
         for id in hiddenGuests {
@@ -75,19 +75,24 @@ extension SiteMerge {
         changes += joint.commitZones()
     }
 
-    /// The bridges and VLANs of a site on which no network had a domain, and one has now.
-    private func newlyNamedPorts(
-        at other: SiteID, in state: ReplicatedState, under policy: NamingPolicy
-    ) -> Set<String> {
-        var (had, have): (Set<String>, Set<String>) = ([], [])
+    /// The bridges and VLANs of a site with a network that had a domain, and that has one now.
+    private func namedPorts(at other: SiteID, in state: ReplicatedState, under policy: NamingPolicy)
+        -> (before: Set<String>, after: Set<String>)
+    {
+        var ports: (before: Set<String>, after: Set<String>) = ([], [])
+        let networks = state.networks.at(other)
         for pool in state.pools(at: other) {
-            let ports = NetworkEvidence(of: pool, at: other, in: state).ports
-            if policy.maps(pool) { had.formUnion(ports) }
+            let known = networks[pool]
+            // A vnet adds its VLAN by itself.
+            let own = known.guestPorts.map {
+                portName($0.bridge, known.isSDNSubnet ? nil : $0.vlan)
+            }
+            if policy.maps(pool) { ports.before.formUnion(own) }
             if joint.settings.naming.maps(other == site ? placement.placed(pool) : pool) {
-                have.formUnion(ports)
+                ports.after.formUnion(own)
             }
         }
-        return have.subtracting(had)
+        return ports
     }
 
     /// Finds what becomes of each name that the site publishes for its guests and hosts.
@@ -154,11 +159,14 @@ extension NamingPolicy {
 }
 
 extension GuestEntry {
-    /// Whether the guest has NICs, and all are on these bridges and VLANs.
-    fileprivate func isOnly(on ports: Set<String>) -> Bool {
-        let own = guest.interfaces.compactMap { nic in
-            nic.bridge.map { $0 + (nic.vlan.map { ".\($0.number)" } ?? "") }
+    /// Whether one of the guest's NICs is on one of these bridges and VLANs.
+    fileprivate func isOn(_ ports: Set<String>) -> Bool {
+        guest.interfaces.contains { nic in
+            nic.bridge.map { ports.contains(portName($0, nic.vlan)) } ?? false
         }
-        return !own.isEmpty && ports.isSuperset(of: own)
     }
+}
+
+private func portName(_ bridge: String, _ vlan: VLANID?) -> String {
+    bridge + (vlan.map { ".\($0.number)" } ?? "")
 }
