@@ -182,6 +182,7 @@ SCENARIOS = [
     # page
     script("page_access"),
     script("page_browser", seconds=60, computes=True),
+    script("page_widths", tiers=LONG, seconds=20, computes=True),
     script("page_fields", tiers=LONG, seconds=120, computes=True),
     script("page_jobs", seconds=50, computes=True),
     script("page_modules"),

@@ -9,6 +9,7 @@ Prints a line for each check, and ends with 1 if one fails.
 
 import http.server
 import json
+import re
 import ssl
 import sys
 import threading
@@ -98,6 +99,10 @@ BROKEN_MACS = """() => {
 
 def views(visit: Visit, page: Page) -> None:
     expect(page.locator("#search")).to_be_focused()
+    page.keyboard.type("/")
+    expect(page.locator("#search")).to_have_value("")
+    expect(page.locator("header")).to_contain_text("lab.example on ")
+    expect(page).to_have_title(re.compile("Guests · lab.example on .+ · pipam"))
     fetched = page.evaluate("performance.getEntriesByType('resource').map((one) => one.name)")
     check("the first view waits for one script", sum(url.endswith(".js") for url in fetched), 1)
     serious = []

@@ -83,6 +83,7 @@ struct GuestOperations: Sendable {
         }
         answer.otherProblems = others.isEmpty ? nil : others.map(explainer.reported)
         answer.isHidden = entry.hiding == nil ? nil : true
+        answer.hasIpamServers = state.settings.ipamServers.isEmpty ? nil : true
         if entry.goneAtSeconds == nil {
             answer.addressTags = await addressTags(of: entry.guest, among: state.memberList)
         }

@@ -190,11 +190,13 @@ struct PlanOperations: Sendable {
         return ConflictListAnswer(
             conflicts: providers.flatMap { provider in
                 provider.entries(.conflict).map { entry in
-                    Conflict(
+                    var conflict = Conflict(
                         provider: provider.name, zone: entry.open.zone ?? "", name: entry.name,
                         type: entry.type, reason: entry.open.reason,
                         isAdoptable: entry.open.isAdoptable, standing: entry.open.current,
                         wanted: entry.open.wanted)
+                    conflict.guest = entry.open.guest?.vmid.description
+                    return conflict
                 }
             }, addresses: addresses.map(hints.adding))
     }

@@ -38,6 +38,8 @@ package struct GuestAnswer: GuestReference, Codable, Hashable, Sendable {
     package var fingerprint: Fingerprint?
     /// `true` if the operator hides it; otherwise missing.
     package var isHidden: Bool?
+    /// `true` if NetBox or phpIPAM is connected, where it may have conflicts; otherwise missing.
+    package var hasIpamServers: Bool?
     /// The guest's pool in Proxmox.
     package let pool: String?
     /// The guest's tags in Proxmox.

@@ -130,6 +130,9 @@ package struct Conflict: Codable, Hashable, Sendable {
     package let standing: [String]
     /// The content that it should have, one line each; empty if there should be none.
     package let wanted: [String]
+    /// In the list of conflicts, the guest whose object at an IPAM server it is, such as "100" or
+    /// "lab:100".
+    package var guest: String?
 
     package init(
         provider: String, zone: String, name: String, type: String, reason: String,

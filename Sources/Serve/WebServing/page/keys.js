@@ -26,7 +26,8 @@ export function listenToKeys(box) {
   document.addEventListener('keydown', (event) => {
     if (!(event.target instanceof HTMLElement) || event.target.closest('dialog')) return;
     moveInRows(event, box);
-    if (event.key !== '/' || event.target === box) return;
+    // A prefix has a slash too, but nothing begins with one.
+    if (event.key !== '/' || (event.target === box && box.selectionStart !== 0)) return;
     event.preventDefault();
     box.select();
   });

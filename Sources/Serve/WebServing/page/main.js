@@ -6,8 +6,8 @@ import { byId, element } from './dom.js';
 import { followEvents } from './events.js';
 import { listenToKeys } from './keys.js';
 import { clearOutcome, report } from './outcome.js';
+import { askForHeader, showTitle } from './parts/header.js';
 import { loginParts } from './parts/login.js';
-import { askWhichTabs } from './parts/tabs.js';
 import { patch } from './patch.js';
 import { currentPlace, linkTo } from './place.js';
 import { keepingPosition } from './position.js';
@@ -56,8 +56,6 @@ let isRefreshing = false;
 /** @param {import('./dom.js').Part[]} parts */
 function put(parts) {
   const content = element('div', {}, parts);
-  const heading = content.querySelector('h1');
-  document.title = heading ? `${heading.textContent} · pipam` : 'pipam';
   const focused = main.contains(document.activeElement) && document.activeElement;
   const { path } = currentPlace();
   keepingPosition(() => {
@@ -69,6 +67,7 @@ function put(parts) {
       clearOutcome();
     }
   });
+  showTitle();
   [shownHash, shownPath] = [location.hash, path];
   // A row that has moved has lost the focus.
   if (focused instanceof HTMLElement && !main.contains(document.activeElement)) {
@@ -128,7 +127,7 @@ async function show() {
     if (own !== turn) return;
     byId('connection').textContent = '';
     put(parts);
-    if (!isFollowing && place.path) askWhichTabs();
+    if (!isFollowing && place.path) askForHeader();
     if (!isFollowing) followEvents(refreshSoon);
     isFollowing = true;
   } catch (error) {

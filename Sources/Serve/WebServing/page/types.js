@@ -35,7 +35,7 @@
  *   digests?: DigestComparison, log: LogSize, snapshot?: SnapshotSize, problems: ReportedProblem[],
  *   notices: ReportedProblem[], cluster_codes: string[]}} ClusterStatusAnswer
  * @typedef {{provider: string, zone: string, name: string, type: string, reason: string,
- *   is_adoptable: boolean, standing: string[], wanted: string[]}} Conflict
+ *   is_adoptable: boolean, standing: string[], wanted: string[], guest?: string}} Conflict
  * @typedef {{conflicts: Conflict[], addresses: AddressRow[]}} ConflictListAnswer
  * @typedef {{name: string, listed: string[], answered: string[],
  *   records: KeepingRecord[]}} DifferingName
@@ -55,9 +55,10 @@
  *   status: string, name?: string, host_name?: string, is_template: boolean, is_gone: boolean,
  *   overrides?: GuestOverrides, note?: string, link?: string, ceded_name?: CededName,
  *   address_tags?: AddressTagsAnswer, other_problems?: ReportedProblem[], fingerprint?: number,
- *   is_hidden?: boolean, pool?: string, tags: string[], virtual_cpus: number, memory_bytes: number,
- *   disk_bytes: number, interfaces: GuestInterface[], names: GuestItem[], addresses: GuestItem[],
- *   duplicates?: TopologyDuplicate[], problem?: ReportedProblem}} GuestAnswer
+ *   is_hidden?: boolean, has_ipam_servers?: boolean, pool?: string, tags: string[],
+ *   virtual_cpus: number, memory_bytes: number, disk_bytes: number, interfaces: GuestInterface[],
+ *   names: GuestItem[], addresses: GuestItem[], duplicates?: TopologyDuplicate[],
+ *   problem?: ReportedProblem}} GuestAnswer
  * @typedef {{running: number, named: number, left_out: number, domain?: string}} GuestCount
  * @typedef {{index: number, vmid: number, site?: string, is_hidden: boolean, names: string[],
  *   edit?: EditReport}} GuestHideAnswer

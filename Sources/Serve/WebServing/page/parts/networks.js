@@ -48,7 +48,7 @@ function nameCell({ network, outer }) {
 export function networkTable(networks) {
   const tree = nested(networks);
   return table(
-    ['Network', 'On|minor', 'Domain|minor', 'In use|whole', 'To give out|whole end minor'],
+    ['Network', 'On|minor short', 'Domain|minor', 'In use|whole', 'To give out|whole end minor'],
     tree.map(({ network, outer }) => [
       nameCell({ network, outer }),
       portsOf(network),

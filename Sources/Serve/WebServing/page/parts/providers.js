@@ -2,7 +2,7 @@
 
 import { get } from '../api.js';
 import { aside, line, link, note, state } from '../dom.js';
-import { sentence, undotted } from '../words.js';
+import { referenceOf, sentence, undotted } from '../words.js';
 
 /** @typedef {import('../types.js').GuestItem} Item */
 /** @typedef {import('../types.js').Conflict} Conflict */
@@ -21,23 +21,28 @@ const isAbout = ({ name, type }, { records }) =>
 /**
  * Only the leader knows of conflicts. Without its answer, the guest is shown all the same.
  *
+ * @param {import('../types.js').GuestAnswer} guest
  * @param {Item[]} items
  */
-export async function conflictsOf(items) {
-  if (!items.some(({ providers }) => providers.length)) return [];
+export async function conflictsOf(guest, items) {
+  if (!guest.has_ipam_servers && !items.some(({ providers }) => providers.length)) return [];
   /** @type {import('../types.js').ConflictListAnswer | undefined} */
   const answer = await Promise.race([
     get('/v1/conflicts').catch(() => undefined),
     new Promise((resolve) => setTimeout(resolve, LEADER_TIMEOUT_MILLISECONDS)),
   ]);
   const all = answer?.conflicts ?? [];
-  return all.filter((one) => one.zone && items.some((item) => isAbout(one, item)));
+  return all.filter(
+    (one) =>
+      one.guest === referenceOf(guest) || (one.zone && items.some((item) => isAbout(one, item))),
+  );
 }
 
 /** @param {Conflict} conflict */
-export const conflictNote = ({ provider, name, type, reason, standing }) =>
+export const conflictNote = ({ provider, guest, name, type, reason, standing }) =>
   note(
-    `Conflict at ${provider}: ${undotted(name)} ${type} is not written there.`,
+    `Conflict at ${provider}: ${guest ? `its ${type} ${name}` : `${undotted(name)} ${type}`} ` +
+      'is not written there.',
     reason,
     true,
     standing.length > 0 && aside(`${provider} has ${standing.join(', ')}`),

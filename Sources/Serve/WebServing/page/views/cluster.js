@@ -15,6 +15,7 @@ import {
   table,
   title,
 } from '../dom.js';
+import { fitHeader } from '../parts/header.js';
 import { hostState } from '../parts/hosts.js';
 import {
   absenceButton,
@@ -24,7 +25,6 @@ import {
   problemWithGuests,
 } from '../parts/problems.js';
 import { resolverSection } from '../parts/resolvers.js';
-import { fitTabs } from '../parts/tabs.js';
 import { linkTo } from '../place.js';
 import { getSites } from '../sites.js';
 import { amount, atSite, sentence, undotted } from '../words.js';
@@ -86,7 +86,7 @@ export async function clusterView({ session }) {
   ]);
   const own = atSite(sites.own, status.host);
   const [problems, mutes] = [openProblems(status), await mutesOf(status)];
-  fitTabs(status, hosts);
+  fitHeader(status, hosts, sites);
   const hostRows = hosts.map((host) => [
     [
       link(linkTo('guests', { host: host.name }), host.name),

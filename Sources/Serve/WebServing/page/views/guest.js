@@ -60,7 +60,7 @@ export async function guestView({ name, session }) {
     (item) => !names.includes(item) && !(guest.problem && item.value === 'guest'),
   );
   const addresses = guest.addresses.filter((item) => !item.value.startsWith('fe80:'));
-  const conflicts = await conflictsOf([...names, ...addresses]);
+  const conflicts = await conflictsOf(guest, [...names, ...addresses]);
   const problems = [...(guest.problem ? [guest.problem] : []), ...(guest.other_problems || [])];
   const notes = [
     ...conflicts.map(conflictNote),

@@ -5,11 +5,11 @@ import { csvText, saveFile } from '../csv.js';
 import { button, element, filter, link, title } from '../dom.js';
 import { bitsOf, prefixBits, sortKeyOf } from '../ip.js';
 import { addressesOf, deviceAsGuest, guestTable, joinedByName, namesOf } from '../parts/guests.js';
+import { fitHeader } from '../parts/header.js';
 import { hostState } from '../parts/hosts.js';
 import { FETCHED_AT_ONCE, listing, needsAll } from '../parts/listing.js';
 import { openProblems, problemStrip } from '../parts/problems.js';
 import { resolverStep } from '../parts/resolvers.js';
-import { fitTabs } from '../parts/tabs.js';
 import { limitOf, linkTo } from '../place.js';
 import { getSites } from '../sites.js';
 import { amount, hostOf, sentence, shortName } from '../words.js';
@@ -162,7 +162,7 @@ export async function guestListView(place) {
     /** @type {Promise<import('../types.js').NetworkListAnswer>} */ (get('/v1/networks')),
     getSites(),
   ]);
-  fitTabs(status, hosts);
+  fitHeader(status, hosts, sites);
   const isPart = guests.length < count;
   const isCut = isPart && hasGuests;
   const problems = openProblems(status);

@@ -45,6 +45,13 @@ function filtersOf(zones) {
   };
 }
 
+/**
+ * Reverse names come after the others, and the marks of another pipam come last.
+ *
+ * @param {import('../types.js').FoundRecord} set
+ */
+const rankOf = ({ name, type }) => (name.startsWith('_pipam.') ? 2 : Number(type === 'PTR'));
+
 /** @param {import('../place.js').Place} place */
 export async function recordView(place) {
   const mayChange = place.session.may_change;
@@ -56,8 +63,7 @@ export async function recordView(place) {
     get('/v1/zones'),
     mayChange ? keysWithRecords() : [],
   ]);
-  const isReverse = (/** @type {{type: string}} */ { type }) => Number(type === 'PTR');
-  records.sort((one, other) => isReverse(one) - isReverse(other));
+  records.sort((one, other) => rankOf(one) - rankOf(other));
   /** @type {import('../parts/listing.js').Listing<Row>} */
   const list = {
     ...{ items: recordsOf(records), isPart, limit, orders: ORDERS },
