@@ -107,7 +107,10 @@ extension Problem {
             may get the highest ones
             """,
             remedies: [
-                "reserve them: `pipamctl network set NETWORK --reserved FIRST-LAST`",
+                """
+                reserve them, and repeat the ranges that are reserved already: `pipamctl network \
+                set NETWORK --reserved FIRST-LAST`
+                """,
                 "or remove unused ones from the host",
             ])
     }

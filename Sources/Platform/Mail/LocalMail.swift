@@ -9,8 +9,11 @@ package struct LocalMail: Sendable {
     /// Why the mail server did not accept a message.
     package struct Failure: Error, CustomStringConvertible {
         let reason: String
-        /// Whether the server refused permanently, with an SMTP status of 500 or above.
-        var isRefusal = false
+        /// The SMTP status with which the server refused; `nil` if it did not get that far.
+        package var status: Int?
+
+        /// Whether the server refused permanently.
+        var isRefusal: Bool { status.map { $0 >= 500 } ?? false }
 
         package var description: String {
             "the mail server at \(LocalMail.server) did not accept the message: \(reason)"
@@ -113,7 +116,7 @@ package struct LocalMail: Sendable {
         _ = pipam_curl_get_long(easy, CURLINFO_RESPONSE_CODE, &status)
         let reason =
             status >= 400 ? "SMTP status \(status)" : String(cString: curl_easy_strerror(code))
-        report(.failure(Failure(reason: reason, isRefusal: status >= 500)))
+        report(.failure(Failure(reason: reason, status: status >= 400 ? status : nil)))
     }
 
     /// The present time as in RFC 5322 section 3.3.

@@ -31,6 +31,11 @@ struct CommandSuggestion {
         "notify enable": ["setup --notify"], "notify off": ["setup --no-notify"],
         "notify disable": ["setup --no-notify"],
     ]
+    /// The commands that belong to the program `pipam`.
+    private static let agentCommands = [
+        "reset", "enroll", "reconcile", "clean", "check-config", "output", "run", "cluster reset",
+        "cluster enroll",
+    ]
     /// The commands to suggest for "reserve".
     private static let reserving = ["address add", "network set NETWORK --reserved"]
     /// Maps a command with a commonly guessed option to what to suggest instead.
@@ -57,8 +62,13 @@ struct CommandSuggestion {
             guard !commands.isEmpty, !word.hasPrefix("-"), word != "help" else { return nil }
             guard let next = commands.first(where: { $0._commandName == word }) else {
                 let place = path.joined(separator: " ")
-                let meant = meant(by: arguments, at: path.count - 1, among: commands)
-                    .map { "'\(path[0]) \($0)'" }.joined(separator: " or ")
+                let isOfAgent = agentCommands.contains(
+                    (path.dropFirst() + [word]).joined(separator: " "))
+                let meant =
+                    isOfAgent
+                    ? "'pipam \(word)'"
+                    : meant(by: arguments, at: path.count - 1, among: commands)
+                        .map { "'\(path[0]) \($0)'" }.joined(separator: " or ")
                 let names = commands.map { $0._commandName }.joined(separator: ", ")
                 let remedy =
                     meant.isEmpty

@@ -28,7 +28,12 @@ extension Address {
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "list",
-            abstract: "List who holds which address.")
+            abstract: "List who holds which address.",
+            discussion: """
+                In a pipe, the column FENCE numbers each claim. A script can give that number to \
+                address confirm or address release with --fence, so that it never touches a later \
+                claim with the same key.
+                """)
 
         @OptionGroup var common: CommonOptions
         @OptionGroup var reading: ReadingOptions

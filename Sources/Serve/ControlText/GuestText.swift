@@ -24,9 +24,10 @@ extension GuestListAnswer: TabularAnswer {
                 names.first, addresses.first, guest.reason,
             ]
             table.append(cells[skipped...].map { $0 ?? Wording.nothing })
-            for line in 1..<max(1, names.count, addresses.count) {
-                let name = line < names.count ? names[line] : ""
-                let address = line < addresses.count ? addresses[line] : ""
+            // Side by side, a further name and a further address would seem to belong together.
+            let further =
+                addresses.dropFirst().map { ("", $0) } + names.dropFirst().map { ($0, "") }
+            for (name, address) in further {
                 table.append(Array(["", "", "", "", "", "", name, address, ""][skipped...]))
             }
         }

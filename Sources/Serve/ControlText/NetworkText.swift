@@ -137,7 +137,9 @@ extension NetworkChangeAnswer {
         let names =
             if network.noNames ?? false {
                 "Its guests are left out on purpose."
-            } else if namedGuests > 0 || network.guestDomain != nil {
+            } else if namedGuests == 0, let domain = network.guestDomain {
+                "Guests there will get names in \(domain)."
+            } else if namedGuests > 0 {
                 "\(Wording.count(namedGuests, "guest")) there "
                     + (namedGuests == 1 ? "has a name." : "have a name.")
             } else {

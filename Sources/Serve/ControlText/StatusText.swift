@@ -13,8 +13,12 @@ extension StatusAnswer {
             let rest =
                 provider.owedEntries > 0
                 ? ", \(Wording.count(provider.owedEntries, "change")) to write" : ""
-            return Prose.paragraph(
-                "Provider \(provider.name): \(Wording.words(provider.state))\(rest)")
+            let isFailing = open.contains {
+                $0.severity == "error" && $0.subject?.provider == provider.name
+            }
+            let usual = isFailing ? "has a problem, see below" : "up to date"
+            let state = provider.state == .inStep ? usual : Wording.words(provider.state)
+            return Prose.paragraph("Provider \(provider.name): \(state)\(rest)")
         }
         let accepted = muted.map { problem in
             (problem.explanations?.first?.summary ?? problem.message)

@@ -155,6 +155,39 @@ import control_fixture
         #expect(GuestListAnswer(index: 1).text == "No guest is known yet; see pipamctl status.\n")
     }
 
+    @Test func aSecondNameDoesNotStandBesideASecondAddress() {
+        let guest = GuestListAnswer.GuestSummary(
+            vmid: 101, type: "qemu", node: "pve1", status: "running", name: "web1", isGone: false,
+            names: ["web1.example.", "www.example."], addresses: ["10.0.0.1", "2001:db8::1"],
+            unpublished: 0)
+        let lines = GuestListAnswer(index: 1, guests: [guest]).text.split(separator: "\n")
+        #expect(
+            lines.dropFirst(2).map { $0.split(separator: " ") } == [
+                ["2001:db8::1"], ["www.example."],
+            ])
+    }
+
+    @Test(arguments: [("netbox", "has a problem, see below"), ("powerdns", "up to date")])
+    func aProviderWithAnErrorIsNotUpToDate(failing: String, words: String) {
+        var subject = ReportedProblem.Subject()
+        subject.provider = failing
+        let status = StatusAnswer(
+            version: "1.2.3", host: "pve1", cluster: nil, stateIndex: 1, time: 1, uptimeSeconds: 1,
+            isPublishingPaused: false, sources: [], nameServer: nil,
+            providers: [
+                .init(name: "netbox", server: "", state: .inStep, owedEntries: 0, conflicts: 0)
+            ],
+            problems: [
+                .init(
+                    about: failing, message: "fails", remedy: "", severity: "error",
+                    subject: subject)
+            ])
+        let text = TableLayout.$current.withValue(TableLayout(width: 80, isTerminal: true)) {
+            status.text
+        }
+        #expect(text.contains("Provider netbox: \(words)\n"), "\(text)")
+    }
+
     @Test func listsOfGuestsKeepTheTerminalSafe() async throws {
         let text = try await service.guests(GuestQuery()).text
         #expect(

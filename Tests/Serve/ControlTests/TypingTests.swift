@@ -28,6 +28,7 @@ import control_fixture
         ("record delete a", "'pipamctl record remove'?"),
         ("guest rename a b", "'pipamctl guest set a --name b'?"),
         ("address show 10.0.0.1", "'pipamctl search 10.0.0.1'?"),
+        ("reset", "'pipam reset'?"), ("cluster reset", "'pipam reset'?"),
         ("setup --tags", "'--address-tags'?"),
         ("address add nas 10.0.0.1", "'pipamctl address add 10.0.0.1 --name nas'?"),
         ("plan show example.com", "'--zone example.com'?"),
@@ -68,7 +69,7 @@ import control_fixture
         #expect(
             result.errors == """
                 Error: There is no command 'pipamctl guest frobnicate'.
-                  The commands are: list, show, set, unset, hide, unhide, forget.
+                  The commands are: list, show, set, unset, hide, unhide, move, forget.
                   See 'pipamctl guest --help' for more information.
 
                 """)

@@ -23,7 +23,9 @@ struct NotifyOperations: Sendable {
         } catch {
             throw .unavailable(
                 "\(error)",
-                remedy: "check systemctl status 'postfix*', and that it listens on loopback")
+                remedy: error.status == nil
+                    ? "check systemctl status 'postfix*', and that it listens on loopback"
+                    : "see why in the mail server's log: journalctl -u 'postfix*' -n 20")
         }
         return TestMailAnswer(
             recipient: LocalMail.recipient,

@@ -49,6 +49,9 @@ extension NetBoxComparison {
         if let cluster { plan.place = Plan.place(of: cluster.name) }
     }
 
+    /// What a plan shows in place of the mark, whose text means nothing to a reader.
+    private static let shownMark = "(pipam's mark)"
+
     /// Finds, marks or creates the cluster that VMs go into, and gives up any former one.
     mutating func compareCluster() throws(ProviderError) {
         let name = settings.siteClusterName
@@ -59,7 +62,7 @@ extension NetBoxComparison {
                 try checkIsFree(cluster)
                 mark(cluster, as: .adopt)
             } else if settings.site != .lone, cluster.row.needsMark {
-                mark(cluster, as: .change, [.init(GuestMark.field, to: "ours")])
+                mark(cluster, as: .change, [.init(GuestMark.field, to: Self.shownMark)])
             } else if cluster.setting != name, cluster.setting != nil || cluster.name == name {
                 let former = cluster.setting ?? ""
                 mark(cluster, as: .change, [.init(GuestMark.writtenField, from: former, to: name)])
@@ -132,7 +135,7 @@ extension NetBoxComparison {
             operation.body = ["custom_fields": .object([GuestMark.field: .null])]
             plan.add(
                 .change, IPAMObjectName(kind: "cluster", name: found.name), of: nil,
-                fields: [.init(GuestMark.field, from: "ours")], [operation])
+                fields: [.init(GuestMark.field, from: Self.shownMark)], [operation])
         }
     }
 }

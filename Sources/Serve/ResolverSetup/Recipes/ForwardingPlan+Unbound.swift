@@ -7,12 +7,15 @@ extension ForwardingPlan {
     }
 
     /// An Unbound configuration file for OPNsense, which reads it in addition to the settings of
-    /// its web pages.
+    /// its web pages. OPNsense copies it into Unbound's chroot only at a start, and its check reads
+    /// the copy.
     var opnSense: Recipe {
         var recipe = unboundRecipe(
             "# Write this to /usr/local/etc/unbound.opnsense.d/pipam.conf, then:",
-            "#   configctl unbound check && configctl unbound restart",
-            removal: "delete that file, and restart Unbound.")
+            "#   cp /usr/local/etc/unbound.opnsense.d/pipam.conf /var/unbound/etc/",
+            "#   configctl unbound check",
+            "# If it finds errors, delete both copies. If not: configctl unbound restart",
+            removal: "delete both copies of that file, and restart Unbound.")
         recipe.notes += [
             "OPNsense forwards its own domain to its Dnsmasq (Unbound DNS > Query Forwarding), "
                 + "and that goes first. If its domain is \(mainDomain), move the guests:\n"

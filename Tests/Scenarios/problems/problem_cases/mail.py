@@ -1,15 +1,25 @@
 """Problems reach root's .forward, where Proxmox takes them, through Debian's postfix."""
 
+import sys
+
 from home_resolvers import Dnsmasq
 from problem_lab import SETUP, case, shown
 from problem_mail import Mailbox, parse
 from rig.waiting import wait
+
+# A mail server that turns one client away for now.
+BUSY = ("import socket; client = socket.create_server(('127.0.0.1', 25)).accept()[0]; "
+        "client.sendall(b'451 later\\r\\n'); client.recv(99)")
 
 
 @case(hosts=1, bare=True)
 def a_mail_server_that_is_absent_or_hangs_holds_up_nothing(lab):
     mail, host = Mailbox(lab), lab.leader
     host.run('pipamctl notify test', refused='localhost:25')
+    busy = host.spawn(f'{sys.executable} -c "{BUSY}"')
+    wait('a busy server listens', lambda: host.run('ss -Hlt sport = 25'))
+    host.run('pipamctl notify test', refused="451; see why in the mail server's log")
+    busy.wait()
     host.run('pipamctl publish pause')
     lab.proxmox.add_container(host, 120, 'küche', '10.0.8.1')
     wait('it has no name', lambda: 'küche' in host.run('pipamctl status'))
