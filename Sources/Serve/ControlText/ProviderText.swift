@@ -16,7 +16,7 @@ extension ProviderListAnswer: TabularAnswer {
             }
             table.append(
                 provider.name, provider.address ?? Wording.nothing,
-                provider.status.map { Wording.words($0.state) } ?? "unknown",
+                provider.status?.state.text(hasError: !provider.troubles.isEmpty) ?? "unknown",
                 provider.status.map { "\($0.conflicts)" } ?? Wording.nothing, Wording.list(hindered)
             )
         }
@@ -32,6 +32,15 @@ extension ProviderListAnswer: TabularAnswer {
                 }
                     ?? true
         }
+    }
+}
+
+extension StatusAnswer.ProviderState {
+    /// A pipe gets the state's own name. A terminal gets plainer words, and is not told that all
+    /// is well if an error about the provider follows.
+    func text(hasError: Bool) -> String {
+        guard self == .inStep, TableLayout.current.isTerminal else { return Wording.words(self) }
+        return hasError ? "has a problem, see below" : "up to date"
     }
 }
 

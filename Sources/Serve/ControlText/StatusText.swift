@@ -13,12 +13,7 @@ extension StatusAnswer {
             let rest =
                 provider.owedEntries > 0
                 ? ", \(Wording.count(provider.owedEntries, "change")) to write" : ""
-            let isFailing = open.contains {
-                $0.severity == "error" && $0.subject?.provider == provider.name
-            }
-            let usual = isFailing ? "has a problem, see below" : "up to date"
-            let state = provider.state == .inStep ? usual : Wording.words(provider.state)
-            return Prose.paragraph("Provider \(provider.name): \(state)\(rest)")
+            return Prose.paragraph("Provider \(provider.name): \(state(of: provider))\(rest)")
         }
         let accepted = muted.map { problem in
             (problem.explanations?.first?.summary ?? problem.message)
@@ -38,6 +33,13 @@ extension StatusAnswer {
             + ends.compactMap(\.self).map { Prose.paragraph($0) }.joined()
             + (hasProblems ? "Other remedies, and muting: pipamctl problem list\n" : "")
             + "Details: pipamctl status --all\n"
+    }
+
+    private func state(of provider: Provider) -> String {
+        provider.state.text(
+            hasError: problems.contains {
+                $0.isMuted != true && $0.subject?.provider == provider.name
+            })
     }
 
     /// The errors that only say that setup has not run.
@@ -187,7 +189,7 @@ extension StatusAnswer {
         for provider in providers {
             table.append(
                 provider.name, provider.server.isEmpty ? Wording.nothing : provider.server,
-                Wording.words(provider.state), "\(provider.owedEntries)", "\(provider.conflicts)",
+                state(of: provider), "\(provider.owedEntries)", "\(provider.conflicts)",
                 Wording.past(provider.lastSuccessAt, now: time),
                 Wording.future(provider.nextAttemptAt, now: time))
             for zone in provider.zones {

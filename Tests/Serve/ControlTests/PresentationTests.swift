@@ -182,10 +182,11 @@ import control_fixture
                     about: failing, message: "fails", remedy: "", severity: "error",
                     subject: subject)
             ])
-        let text = TableLayout.$current.withValue(TableLayout(width: 80, isTerminal: true)) {
-            status.text
+        TableLayout.$current.withValue(TableLayout(width: 120, isTerminal: true)) {
+            #expect(status.text.contains("Provider netbox: \(words)\n"))
+            #expect(status.wholeText.contains("  \(words)  "))
         }
-        #expect(text.contains("Provider netbox: \(words)\n"), "\(text)")
+        #expect(status.wholeText.contains("  in step  "))
     }
 
     @Test func listsOfGuestsKeepTheTerminalSafe() async throws {
