@@ -183,6 +183,7 @@ SCENARIOS = [
     script("page_access"),
     script("page_browser", seconds=60, computes=True),
     script("page_widths", tiers=LONG, seconds=20, computes=True),
+    script("page_conflicts", tiers=LONG, seconds=20),
     script("page_fields", tiers=LONG, seconds=120, computes=True),
     script("page_jobs", seconds=50, computes=True),
     script("page_modules"),
