@@ -45,8 +45,8 @@ struct Address: AsyncParsableCommand {
             discussion: """
                 A key holds one address per network, so claiming again with the same key returns \
                 the same address. After its claim has expired, a key gets its address back if it \
-                is still free. A guest that exists keeps its address if you give its --vmid, or \
-                its --address and --name.
+                is still free. A guest that exists keeps its address if you add its --vmid to \
+                --name or --key, or give its --address and --name.
 
                 pipam never assigns an address that somebody else has, or that is held \
                 in NetBox or phpIPAM, and never chooses a router that this host knows. If this \

@@ -16,7 +16,7 @@ extension ProviderListAnswer: TabularAnswer {
             }
             table.append(
                 provider.name, provider.address ?? Wording.nothing,
-                provider.status?.state.text(hasError: !provider.troubles.isEmpty) ?? "unknown",
+                provider.status?.state.text(hasError: provider.hasError) ?? "unknown",
                 provider.status.map { "\($0.conflicts)" } ?? Wording.nothing, Wording.list(hindered)
             )
         }
@@ -52,6 +52,11 @@ extension ListedProvider {
             let details = [member.problem, member.remedy].compactMap(\.self)
             return "\(member.node) \(verdict): \(details.joined(separator: "; "))"
         }
+    }
+
+    /// Whether it or a zone has a problem, or a member that answers cannot use it.
+    fileprivate var hasError: Bool {
+        troubles.count > members.count { $0.outcome == .unknown }
     }
 
     /// The troubles of members and zones, and the provider's own unless it is the leader's.
