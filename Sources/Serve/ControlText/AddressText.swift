@@ -76,7 +76,10 @@ extension AddressListAnswer: TabularAnswer {
 
 extension AddressReleaseAnswer {
     package var text: String {
-        guard let address else { return "\(key) holds no address of \(place).".printable + "\n" }
+        guard let address else {
+            let hint = warning.map { ", but \($0)" } ?? ""
+            return "\(key) holds no address of \(place)\(hint).".printable + "\n"
+        }
         if let warning { return "The claim is released, but \(warning).".printable + "\n" }
         return "\(address) of \(place) is free.".printable + "\n"
     }

@@ -169,10 +169,16 @@ struct ClaimOperations: Sendable {
         case .refused(let refusal): throw await error(refusal)
         default: throw .broken("the address was not released", remedy: "")
         }
+        let other =
+            released == nil
+            ? await pool(of: settlement.key, called: request.subnet, beside: settlement.pool) : nil
+        let hint = other.map {
+            "it has one in \($0.subnet), another site's network; to release that, give this prefix"
+        }
         return AddressReleaseAnswer(
             index: receipt.index, subnet: "\(settlement.pool.subnet)",
             routingDomain: "\(settlement.pool.routingDomain)", key: request.holder,
-            address: released?.address.description, warning: released == nil ? nil : warning)
+            address: released?.address.description, warning: released == nil ? hint : warning)
     }
 
     // MARK: Commands

@@ -43,6 +43,11 @@ extension ControlStore {
         if let former = await read({ $0.sites[site].networkNames[text] }),
             routingDomain == nil || routingDomain == former.routingDomain
         {
+            guard await read({ $0.networks.isNamedOrDeclared(former) }) else {
+                throw .notFound(
+                    "at \(site), \(text) means the network \(former.subnet), which was removed",
+                    remedy: "add that network again, or give the prefix of another one")
+            }
             return former
         }
         let named = try await pool(text, domain)

@@ -89,7 +89,12 @@ package struct NetworkResolver {
 
     /// The network with this name, or else one that had it at a site before that joined.
     package func pool(named name: String) -> ClaimPool? {
-        name == Site.unnamed ? nil : pools(everNamed: name).first
+        name == Site.unnamed ? nil : pools(everNamed: name).first(where: isNamedOrDeclared)
+    }
+
+    /// Whether a former name of this network still counts, since nobody has removed it.
+    package func isNamedOrDeclared(_ pool: ClaimPool) -> Bool {
+        configured(pool).isDeclared || table.all.contains { $0.pool == pool && $0.name != nil }
     }
 
     /// The network with this name, and those that had it at a site before that joined.

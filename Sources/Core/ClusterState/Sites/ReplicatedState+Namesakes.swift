@@ -50,11 +50,8 @@ extension ReplicatedState {
         guard (taken, borrowed) != (entry.yieldedNames, entry.borrowedNames) else { return false }
         for name in entry.yieldedNames.subtracting(taken) {
             entry.nameStamps[name] = GuestEntry.Stamp(order: order, seconds: clockSeconds)
-            leadFormerNames(of: id.site, at: name, isYielded: false)
         }
-        for name in taken.subtracting(entry.yieldedNames) {
-            leadFormerNames(of: id.site, at: name, isYielded: true)
-        }
+        leadFormerNames(of: id.site, yielded: entry.yieldedNames, now: taken)
         // These claims came too late, and must not count as old ones when a name changes hands.
         for name in taken { entry.nameStamps[name] = nil }
         entry.yieldedNames = taken
@@ -64,13 +61,18 @@ extension ReplicatedState {
     }
 
     /// Lets the aliases in a site's former domain follow its guest between "web" and "web-lab".
-    private mutating func leadFormerNames(of site: SiteID, at name: DomainName, isYielded: Bool) {
-        guard let domain = name.parent,
-            let marked = HostLabel(name.firstLabelText)?.marked(with: site).name(in: domain)
-        else { return }
-        let (old, target) = isYielded ? (name, marked) : (marked, name)
+    private mutating func leadFormerNames(
+        of site: SiteID, yielded old: Set<DomainName>, now new: Set<DomainName>
+    ) {
+        // If "web-lab" is yielded too, "web" decides.
+        let moves = old.union(new).sorted { ($0.wire.count, $0) < ($1.wire.count, $1) }.map {
+            (from: $0.givingWay(for: old, at: site), to: $0.givingWay(for: new, at: site))
+        }
         for key in formerNames(of: site) {
-            guard let alias = zones.statics.sets[key], alias.data == [old.wire] else { continue }
+            guard let alias = zones.statics.sets[key],
+                let target = moves.first(where: { alias.data == [$0.from.wire] })?.to,
+                alias.data != [target.wire]
+            else { continue }
             let new = RecordSet(
                 owner: key.owner, type: key.type, ttlSeconds: alias.ttlSeconds, data: [target.wire])
             setStatic(
@@ -118,5 +120,15 @@ extension ReplicatedState {
         former == name
             || former.firstLabelText == name.firstLabelText
                 && !settings.naming.mappings.contains { $0.domain == former.parent }
+    }
+}
+
+extension DomainName {
+    /// The name that a site's guest has in place of this one while it has yielded those.
+    fileprivate func givingWay(for yielded: Set<DomainName>, at site: SiteID) -> DomainName {
+        guard yielded.contains(self), let domain = parent,
+            let marked = HostLabel(firstLabelText)?.marked(with: site).name(in: domain)
+        else { return self }
+        return marked.givingWay(for: yielded.subtracting([self]), at: site)
     }
 }

@@ -74,14 +74,16 @@ package struct SiteTable: Hashable, Sendable {
         details[site] = nil
     }
 
-    /// Lets the former names of networks follow them to another prefix, or end with them.
+    /// Lets the former names of networks follow them to another prefix or routing domain. That of a
+    /// removed network stays, for an undo, and so that it never means another site's.
     mutating func followNetworks(from former: [Network], to present: [Network]) {
         for site in all {
             for (name, pool) in self[site].networkNames
             where !present.contains(where: { $0.pool == pool }) {
-                guard let gone = former.first(where: { $0.pool == pool }) else { continue }
-                self[site].networkNames[name] =
-                    present.first { $0.name != nil && $0.name == gone.name }?.pool
+                guard let known = former.first(where: { $0.pool == pool })?.name,
+                    let successor = present.first(where: { $0.name == known })
+                else { continue }
+                self[site].networkNames[name] = successor.pool
             }
         }
     }

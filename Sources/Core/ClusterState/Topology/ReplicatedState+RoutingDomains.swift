@@ -24,6 +24,7 @@ extension ReplicatedState {
         let former = settings.networks + sdn.networks
         sdn.apply(change, at: site)
         moveClaims(since: former)
+        sites.followNetworks(from: former, to: settings.networks + sdn.networks)
     }
 
     /// The pool that is meant by a prefix without a routing domain: the global one, unless the only

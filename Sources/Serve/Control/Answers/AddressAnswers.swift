@@ -124,7 +124,7 @@ package struct AddressReleaseAnswer: Codable, Hashable, Sendable {
     package let key: String
     /// The address that was released; missing if the key held none.
     package let address: String?
-    /// Why the address stays in use at an IPAM server.
+    /// Why the address stays in use at an IPAM server, or in which network the key has its claim.
     package let warning: String?
 
     package init(

@@ -84,6 +84,17 @@ import Zones
         #expect(try answer("web.lab.example", .cname) == ["web-lab.example.com."])
     }
 
+    @Test(arguments: [[100], [100, 102]] as [[UInt32]])
+    mutating func aFormerNameFollowsAGuestThatHasGivenWayTwice(renamed: [UInt32]) throws {
+        try office.see(102, "web-lab", at: "10.0.1.102")
+        #expect(try join() == .done)
+        #expect(try answer("web.lab.example", .cname) == ["web-lab-lab.example.com."])
+        let reports = try renamed.map { try TwoSites.report($0, at: .office, "other\($0)") }
+        try office.apply(.reportGuests(reports), by: 1)
+        #expect(try answer("web.example.com") == ["10.0.2.101"])
+        #expect(try answer("web.lab.example", .cname) == ["web.example.com."])
+    }
+
     @Test mutating func aMailRecordLeadsToNoAlias() throws {
         let target = try StateUnderTest.name("web.lab.example")
         let set = RecordSet(

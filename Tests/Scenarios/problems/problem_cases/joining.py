@@ -135,10 +135,17 @@ def scripts_that_claim_go_on_working(lab: Lab) -> None:
     # Neither a second release nor the next claim reaches the other site's claim with that key.
     for _ in range(2):
         shop.host.run("pipamctl address release lan --key db")
+    assert "has one in 10.0.6.0/24" in office.run("pipamctl address release lan --key theirs")
     assert claim(shop.host, "lan --key db --routing-domain global") == "10.0.6.50"
     assert "10.0.5.51" in office.ctl("address", "list")
     office.run("pipamctl network set lan-shop --prefix 10.0.6.0/23")
     assert claim(shop.host, "lan --key db", "cidr") == "10.0.6.50/23"
+    # The former name of a removed network does not come to mean office's, and undo restores it.
+    office.run("pipamctl network remove lan-shop")
+    becomes("shop knows", lambda: "lan-shop" in shop.host.ctl("network", "list"), False)
+    shop.host.run("pipamctl address claim lan --key new", refused="which was removed")
+    office.type("pipamctl undo")
+    wait("the network is back", lambda: claim(shop.host, "lan --key new") == "10.0.6.52")
 
     shop.configure({"mapping": {shop.domain: None, DOMAIN: {"networks": [NETWORK]}}})
     wait("shop is ready", lambda: shop.host.run("pipamctl site set-home shop --dry-run"))
