@@ -31,7 +31,7 @@ def main() -> None:
         visit = Visit(lab, browser)
         wait("the conflict", lambda: visit.node.get("/v1/conflicts")["conflicts"])
         page = visit.open(visit.ticket("eve@pve", LOOKING))
-        visit.go(page, "guests/102", "Conflict at netbox: its address 10.0.5.12")
+        visit.go(page, "guests/102", "Conflict at netbox: address db1 (102) 10.0.5.12")
         visit.go(page, "guests/101", "web1.lab.example")
         expect(page.locator("main")).not_to_contain_text("Conflict")
         check("no error in a script", visit.complaints, [])

@@ -41,7 +41,7 @@ export async function conflictsOf(guest, items) {
 /** @param {Conflict} conflict */
 export const conflictNote = ({ provider, guest, name, type, reason, standing }) =>
   note(
-    `Conflict at ${provider}: ${guest ? `its ${type} ${name}` : `${undotted(name)} ${type}`} ` +
+    `Conflict at ${provider}: ${guest ? `${type} ${name}` : `${undotted(name)} ${type}`} ` +
       'is not written there.',
     reason,
     true,
