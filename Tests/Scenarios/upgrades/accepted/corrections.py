@@ -48,7 +48,9 @@ def closes_a_loop(steps: Steps) -> bool:
 def keeps_a_comment(steps: Steps, was: str, now: str) -> bool:
     """Today's value has an imported line's comment, or the earlier one is that line without it."""
     for address, name, comment in re.findall(r"'([\d.]+) (\S+) # ([^']+)'", steps[-1][0]):
-        is_bare = was == json.dumps(f'"{name}"') or was.startswith(f'"+ entry {address}: ')
+        # A note has the names of all lines with that address.
+        is_note = was.startswith('"\\"') and name in json.loads(was).strip('"').split("; ")
+        is_bare = (is_note and comment not in was) or was.startswith(f'"+ entry {address}: ')
         if comment in now or (now == NOTHING and is_bare):
             return True
     return False
