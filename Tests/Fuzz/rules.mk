@@ -109,7 +109,7 @@ fuzz-stream:
 	.build/fuzz/stream-framing $(FUZZ_RUN) -max_len=4096 .build/fuzz/streams Tests/Fuzz/Seeds/stream
 
 # Names and records are modules of their own, as they are for the reader of zone files.
-FUZZ_CORE := Problems Inventory Planning Records Zones
+FUZZ_CORE := Inventory Problems Planning Records Zones
 
 .PHONY: fuzz-core
 fuzz-core:
