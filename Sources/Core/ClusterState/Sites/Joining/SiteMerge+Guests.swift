@@ -108,11 +108,12 @@ extension SiteMerge {
         }
         for (subject, name, present) in ofGuests + ofHosts {
             let label = name.firstLabelText
-            let marked = HostLabel(label)?.marked(with: site).text
+            // "web-lab" can be taken too.
+            let marked = HostLabel(label)?.marked(with: site)
+            let labels = [label, marked?.text, marked?.marked(with: site).text]
             let new =
                 present.first { $0 == moves.moved(name) }
-                ?? present.first { $0.firstLabelText == label }
-                ?? present.first { $0.firstLabelText == marked }
+                ?? labels.compactMap { text in present.first { $0.firstLabelText == text } }.first
             guard let new, joint.mayLead(new, toGuestAt: site, from: own, as: name) else {
                 lostNames.append(name)
                 continue
