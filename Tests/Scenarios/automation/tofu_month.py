@@ -8,21 +8,24 @@ Without --whole, the month has only its main events. Prints a line for each chec
 if one fails.
 """
 
+import shutil
 import sys
 import zipfile
 
 sys.dont_write_bytecode = True
 from children import free_port  # noqa: E402
+from page_lab import ROOT  # noqa: E402
 from rig.waiting import check  # noqa: E402
 from tofu_lab import PROJECT, Project, Site, host, says  # noqa: E402
 
 DAY = 86_400
+OLD_MODULE = ROOT / "Tests/Released/tofu-address-7dea3bfd.tf"
 OLD_PROJECT = """\
 variable "url" {}
 variable "token" { sensitive = true }
 
 module "address" {
-  source   = "./address"
+  source   = "../address"
   for_each = toset(["mail"])
   url      = var.url
   token    = var.token
@@ -118,7 +121,9 @@ class Month:
         check("no state or saved plan has a secret", found, [])
 
     def from_the_old_module(self) -> None:
-        """Follows the steps in that module's head."""
+        """Follows the changelog's steps, for an owner who still has a copy of that module."""
+        (self.site.directory / "address").mkdir()
+        shutil.copy(OLD_MODULE, self.site.directory / "address/main.tf")
         project = Project(self.site, "old", self.ann, OLD_PROJECT)
         project.apply(TF_VAR_token=self.ann)
         project.plan_is_empty(TF_VAR_token=self.ann)
