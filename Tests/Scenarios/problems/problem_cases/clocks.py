@@ -20,6 +20,13 @@ def set_clocks(lab, seconds, hosts=None):
         host.set_clock(seconds)
 
 
+def await_health_days_later(lab):
+    """The lab has no timer, which would have made the backups of the days that have passed."""
+    for host in lab.hosts:
+        wait(f'{host} makes a backup', lambda host=host: host.shell('systemctl start pipam-backup'))
+    lab.await_health()
+
+
 @case('clock_off', bare=True, slow=True)
 def a_clock_is_set(lab):
     start(lab)
@@ -49,7 +56,7 @@ def a_host_that_slept_for_months_is_enrolled_again(lab):
         host.set_clock(now)
         problem.type('pipam enroll', host)
         problem.ends()
-        lab.await_health()
+        await_health_days_later(lab)
 
 
 @case('member_certificate_ending', 'member_certificate_ended', bare=True, slow=True)
@@ -61,7 +68,7 @@ def member_certificates_are_renewed(lab):
         problem.type('pipam enroll', host)
         problem.type('systemctl status pipam-enroll.timer', host)
     problem.ends()
-    lab.await_health()
+    await_health_days_later(lab)
     set_clocks(lab, 180 * DAY)
     problem = lab.see('member_certificate_ended', on=lab.both)
     for host in lab.hosts:
@@ -97,7 +104,7 @@ def keys_are_changed_and_signatures_renewed(lab):
     problem.type(problem.find(r'pipamctl zone dnssec ds-seen \S+ \d+'), lab.follower)
     problem.ends()
     for weeks, host in enumerate(lab.both, 1):
-        lab.await_health()
+        await_health_days_later(lab)
         others = [other for other in lab.hosts if other is not host]
         lab.each('systemctl crash pipam', others)
         set_clocks(lab, 14 * weeks * DAY)
