@@ -18,6 +18,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from children import stop
 from page_lab import HERE, Lab, Node, Server, container
+from rig.barrier import settled
 from rig.waiting import DEADLINE, check, wait
 
 SETTINGS = """\
@@ -41,12 +42,18 @@ def token(lab: Lab, name: str, grants: dict) -> dict[str, str]:
     return {"Authorization": f"PVEAPIToken={name}={secret}"}
 
 
-def begin(node: Node, path: str, headers: dict[str, str]) -> http.client.HTTPSConnection:
-    """Sends a request, and leaves its answer unread."""
+def connect(node: Node) -> http.client.HTTPSConnection:
     trust = ssl.create_default_context(cafile=node.authority)
     connection = http.client.HTTPSConnection(
         "127.0.0.1", node.port, timeout=DEADLINE, context=trust
     )
+    connection.connect()
+    return connection
+
+
+def begin(node: Node, path: str, headers: dict[str, str]) -> http.client.HTTPSConnection:
+    """Sends a request, and leaves its answer unread."""
+    connection = connect(node)
     connection.request("GET", path, headers=headers)
     return connection
 
@@ -123,10 +130,14 @@ def waiting_reads(lab: Lab, node: Node) -> None:
 
     def overtakes() -> list[int] | None:
         """The statuses of two requests, unless a read has ended before them."""
+        # Reads wait only until the leader is missed, so the handshakes come first.
+        settled(lab.nodes)
+        connections = [connect(node) for _ in range(100)]
         lab.nodes[1].agent.send_signal(signal.SIGSTOP)
         with ThreadPoolExecutor(100) as pool:
             try:
-                connections = [begin(node, "/v1/provisioned", greedy) for _ in range(100)]
+                for connection in connections:
+                    connection.request("GET", "/v1/provisioned", headers=greedy)
                 reads = [pool.submit(connection.getresponse) for connection in connections]
                 listed = node.call("/v1/guests", other)
                 claim = node.call("/v1/addresses/claim", greedy, {"nonsense": 1})
