@@ -26,7 +26,8 @@ TIERS = ("check", "test", "test-system", "test-shipped", "test-long")
 
 def of_tier(tier: str) -> list[Part]:
     if tier == "test-shipped":
-        return [part for part in PARTS if "programs" in part.needs and part.tiers != LONG]
+        whole = [part for part in PARTS if not part.name.endswith("-sample")]
+        return [part for part in whole if "programs" in part.needs and part.tiers != LONG]
     return [part for part in PARTS if tier in part.tiers]
 
 

@@ -16,6 +16,7 @@ IS_DEBUG = PROGRAMS == (ROOT / ".build/debug").resolve()
 QUICK = ("check", "test")
 PLAIN = ("test",)
 SYSTEM = ("test-system",)
+SHIPPED = ("test-shipped",)
 LONG = ("test-long",)
 SLOW_TESTS = re.findall(r"^\w\S+", (ROOT / "Tests/Runner/slow-tests").read_text(), re.MULTILINE)
 # Lines of a log that begin so are printed again at the end of the run.

@@ -1,4 +1,8 @@
-"""The scenarios, in `make test-system` unless `tiers` is given. Each script says what it checks."""
+"""The scenarios, in `make test-system` unless `tiers` is given. Each script says what it checks.
+
+A variant "-sample" is the share that `make test-system` has time for; `make test-shipped` runs the
+whole in its place.
+"""
 
 import functools
 import shlex
@@ -11,7 +15,7 @@ from expectations import (
     says,
     taken_and_refused,
 )
-from parts import IS_SHIPPED, LONG, PLAIN, PROGRAMS, QUICK, ROOT, SERVERS, Scenario
+from parts import IS_SHIPPED, LONG, PLAIN, PROGRAMS, QUICK, ROOT, SERVERS, SHIPPED, SYSTEM, Scenario
 
 PYTHON = str(SERVERS / "bin/python")
 # The namespaces end with the script, so that the machine itself is not touched.
@@ -20,8 +24,16 @@ ISOLATED = ("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "-
 FOLDER = shlex.quote(str(PROGRAMS))
 ZONE_SERVER = shlex.quote(str(ROOT / ".build/debug/zone-server"))
 TOFU = "tofu/bin/tofu"
-# The procedures of owner/interruptions.py, with their numbers of hosts.
-INTERRUPTED = {"reset": 3, "founding": 1, "recovery": 2, "restore": 1, "merge": 1}
+# The procedures of owner/interruptions.py: the number of hosts, and the stride and tiers of the
+# short run.
+INTERRUPTED = {
+    "reset": (3, 20, SHIPPED),
+    "founding": (1, 20, SHIPPED),
+    "recovery": (2, 20, SHIPPED),
+    "restore": (1, 5, SYSTEM),
+    "merge": (1, 20, SYSTEM),
+}
+REPLAYED_SAMPLE = "ct-rename ct-restore-new-vmid sdn-vm-create-start vm-migrate-live vm-rollback"
 SCRIPTS = {
     path.stem: path
     for path in ROOT.glob("Tests/Scenarios/*/[a-z]*[a-z0-9]")
@@ -62,7 +74,7 @@ SCENARIOS = [
     cluster("proxy_dhcp"),
     script("proxy_guests"),
     script("recipes", seconds=50, computes=True),
-    script("recipes-tofu", "tofu", requires=TOFU, seconds=70, computes=True),
+    script("recipes-tofu", "tofu", requires=TOFU, tiers=SHIPPED, seconds=70, computes=True),
     script("tofu_month", requires=TOFU, seconds=90),
     script("tofu_month-whole", "--whole", requires=TOFU, tiers=LONG, seconds=400),
     # cluster
@@ -77,7 +89,7 @@ SCENARIOS = [
     ),
     cluster("cluster_history"),
     cluster("cluster_looking", seconds=70),
-    cluster("cluster_night", seconds=110),
+    cluster("cluster_night", tiers=SHIPPED, seconds=110),
     script("cluster_owner", "--hosts 3 roll_back renumber_all split_off recover", seconds=150),
     script("cluster_owner-moved", "--hosts 2 --seeds 1-4 recover remove_after_move", tiers=LONG),
     script("cluster_owner-seeds", "--seeds 1-40", tiers=LONG, seconds=1800),
@@ -86,9 +98,9 @@ SCENARIOS = [
     script("cluster_owner-copies", "--hosts 1 clone roll_back_to_the_night", seconds=60),
     *(
         script(f"cluster_owner-{name}{suffix}", f"--hosts {hosts} interrupt_{name} {more}", **how)
-        for name, hosts in INTERRUPTED.items()
+        for name, (hosts, stride, tiers) in INTERRUPTED.items()
         for suffix, more, how in (
-            ("", f"--seeds 1-2 --stride {5 if name == 'restore' else 20}", {"seconds": 60}),
+            ("", f"--seeds 1-2 --stride {stride}", {"tiers": tiers, "seconds": 60}),
             ("-everywhere", "--seeds 1-4", {"tiers": LONG, "seconds": 900}),
         )
     ),
@@ -100,8 +112,8 @@ SCENARIOS = [
     # commands
     script("api_contract", tiers=LONG, seconds=700),
     script("control_lists"),
-    script("every_edit", seconds=50),
-    script("whole_entries", seconds=40),
+    script("every_edit", tiers=SHIPPED, seconds=50),
+    script("whole_entries", tiers=SHIPPED, seconds=40),
     *(
         script(
             f"mutated_inputs-{kind}",
@@ -114,7 +126,7 @@ SCENARIOS = [
         for kind in ("settings", "guests", "commands")
     ),
     script("mutated_inputs-more", f"--programs {FOLDER} --rounds 10", tiers=LONG, seconds=1800),
-    script("network_origins", seconds=130),
+    script("network_origins", tiers=SHIPPED, seconds=130),
     script("operator_edits"),
     script("sdn_networks"),
     script("typed_values"),
@@ -168,8 +180,11 @@ SCENARIOS = [
         script(f"host_moves-{n}", f"--rounds 8 --agents {n}", expect=says("wrong_answers=0\n"))
         for n in (1, 2)
     ),
-    *(script(f"host_prefixes-{way}", way, seconds=180) for way in ("radvd", "dnsmasq", "flood")),
-    script("host_replay", seconds=200, computes=True),
+    script("host_prefixes-radvd", "radvd", seconds=180),
+    script("host_prefixes-dnsmasq", "dnsmasq", tiers=SHIPPED, seconds=180),
+    script("host_prefixes-flood", "flood", tiers=SHIPPED, seconds=180),
+    script("host_replay", tiers=SHIPPED, seconds=200, computes=True),
+    script("host_replay-sample", REPLAYED_SAMPLE, seconds=40, computes=True),
     script("host_replay-pauses", "--pauses", tiers=LONG, seconds=600),
     # ipam
     script("claim_networks"),
@@ -185,14 +200,15 @@ SCENARIOS = [
     script("page_widths", tiers=LONG, seconds=20, computes=True),
     script("page_conflicts", tiers=LONG, seconds=20),
     script("page_fields", tiers=LONG, seconds=120, computes=True),
-    script("page_jobs", seconds=50, computes=True),
+    script("page_jobs", tiers=SHIPPED, seconds=50, computes=True),
     script("page_modules"),
     script("page_problems"),
     script("page_proxy"),
     script("page_scan"),
     script("page_sites", seconds=30),
     # problems
-    script("problems", seconds=400, computes=True),
+    script("problems", tiers=SHIPPED, seconds=600, computes=True),
+    script("problems-sample", "--sample", seconds=300, computes=True),
     script("problems-slow", "--slow", tiers=LONG, seconds=2_400),
     # setup
     script("apt_sources", needs=("servers",)),
@@ -200,7 +216,7 @@ SCENARIOS = [
     script("own_domains"),
     script("reverse_proxy", seconds=80),
     script("laptop_names-check", "check", seconds=90),
-    script("laptop_names-watch", "watch", seconds=180),
+    script("laptop_names-watch", "watch", tiers=SHIPPED, seconds=180),
     script("laptop_names-others", "others", seconds=90),
     script("firewall_and_page", FOLDER, seconds=40),
     script("first_setup", FOLDER),
@@ -212,11 +228,12 @@ SCENARIOS = [
     script("mended_settings", before=ISOLATED, needs=("servers",)),
     script("release_notes", before=ISOLATED, needs=("servers",)),
     script("released_answers", before=ISOLATED),
-    script("released_commands", before=ISOLATED, seconds=200),
+    script("released_commands", before=ISOLATED, seconds=300),
     script("released_directories", seconds=60, computes=True),
     script("released_marks"),
     script("released_members"),
-    script("released_state", seconds=400),
+    script("released_state", tiers=SHIPPED, seconds=400),
+    script("released_state-sample", "ac1c36e 7dea3bfd", seconds=80),
     # Outside Tests/Scenarios
     shell("lint", "make lint", (), tiers=QUICK, computes=True, builds=True),
     shell("runner", "python3 Tests/Runner/runner_test.py", (), tiers=QUICK),

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 """Brings about each problem with the shipped programs, follows its remedy, and sees it end.
 
-    problems.py [--slow] [--old PROGRAMS] [CASE | CODE | FILE ...]
+    problems.py [--slow | --sample] [--old PROGRAMS] [CASE | CODE | FILE ...]
 
 The cases are in problem_cases; problem_lab.py has what they work with. Without names, it runs the
-quick ones, or with --slow the others. Needs root; every cluster has namespaces of its own. Prints a
-line for each case. A case that only ran out of time in a wait is repeated once, and at most
-three cases are.
+quick ones, with --slow the others, and with --sample those that the files of SAMPLE run in a shared
+cluster. Needs root; every cluster has namespaces of its own. Prints a line for each case. A case
+that only ran out of time in a wait is repeated once, and at most three cases are.
 """
 
 import argparse
@@ -33,6 +33,8 @@ from rig.errors import TIMED_OUT, WaitTimedOut  # noqa: E402
 FOLDER = pathlib.Path(__file__).with_name('problem_cases')
 # A cluster waits most of the time, so several run beside each other.
 CLUSTERS = 4
+# The files whose cases `make test-system` has time for.
+SAMPLE = ('backups', 'entries', 'guests', 'members', 'providers')
 LOG_LINES = 8
 TRACEBACK = 'Traceback (most recent call last):'
 # Each repetition of a case takes one, in whichever cluster.
@@ -110,6 +112,8 @@ def chosen(options):
     if options.inside:
         return [case for case in CASES if case.name in options.names]
     cases = [case for case in CASES if options.old or not case.needs_old]
+    if options.sample:
+        cases = [case for case in cases if file_of(case) in SAMPLE and not case.is_bare]
     if not options.names:
         return [case for case in cases if case.is_slow == options.slow]
     names = [(case, {case.name, case.function.__name__, file_of(case), *case.codes})
@@ -123,6 +127,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument('names', nargs='*')
     parser.add_argument('--slow', action='store_true')
+    parser.add_argument('--sample', action='store_true')
     parser.add_argument('--old', help='the folder of the programs of an earlier release')
     parser.add_argument('--once', action='store_true', help='repeat no case',
                         default=bool(os.environ.get('PIPAM_NO_RETRIES')))
