@@ -21,13 +21,14 @@ from schedule import CORES, Phase
 from suites import QUICK_WITHIN, SUITES, TARGETS, shards, suite
 
 PARTS = [*SUITES, *SCENARIOS]
+# The parts that are neither long nor the sample of another.
+WHOLE = [part for part in PARTS if part.tiers != LONG and not part.name.endswith("-sample")]
 TIERS = ("check", "test", "test-system", "test-shipped", "test-long")
 
 
 def of_tier(tier: str) -> list[Part]:
     if tier == "test-shipped":
-        whole = [part for part in PARTS if not part.name.endswith("-sample")]
-        return [part for part in whole if "programs" in part.needs and part.tiers != LONG]
+        return [part for part in WHOLE if "programs" in part.needs]
     return [part for part in PARTS if tier in part.tiers]
 
 
@@ -39,7 +40,7 @@ def named(name: str) -> list[Part]:
         return [part for part in PARTS if isinstance(part, Suite) and part.all_seeds]
     if exact := [part for part in PARTS if part.name == name]:
         return exact
-    if family := [part for part in PARTS if part.tiers != LONG and name in families(part)]:
+    if family := [part for part in WHOLE if name in families(part)]:
         return family
     if name.partition(".")[0] in TARGETS:
         return [suite(name)]
