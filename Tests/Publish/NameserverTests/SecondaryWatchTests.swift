@@ -74,7 +74,8 @@ import Testing
     }
 
     private mutating func refuse(_ refusal: TransferRefusal) {
-        watch.refused(refusal, of: zone, now: now)
+        let isInRound = SerialRounds.isUnderWay(at: UInt64(now))
+        watch.refused(refusal, of: zone, isInRound: isInRound, now: now)
     }
 
     @Test mutating func oneThatSignsLagsOnlyIfItsSerialStandsStill() {
@@ -208,6 +209,27 @@ import Testing
         change(to: 2)
         pass(20)
         #expect(lag?.refusal == refusal)
+    }
+
+    @Test mutating func itIsRecognisedAlthoughOtherHostsRemindItToo() {
+        let refusal = TransferRefusal(.notAllowed, client: stranger)
+        holding = .nothing
+        reaction = (refusal, nil)
+        change(to: 2)
+        pass(20) { if $0.seconds % 5 == 0 { $0.refuse(refusal) } }
+        #expect(lag?.refusal == refusal)
+        // From now on it also tries by itself, at any moment.
+        pass(600) { test in
+            if test.seconds % 7 == 0 { test.refuse(refusal) }
+            let lag = test.lag
+            #expect(lag?.refusal == refusal)
+        }
+    }
+
+    @Test(arguments: [(0, 5_000), (1_234, 3_766), (4_400, 600), (4_999, 5_001)])
+    func allHostsHaveTheirRoundsTogether(now: Int, pause: Int) {
+        let wall = UInt64(1_800_000_000_000 + now)
+        #expect(SerialRounds.pauseMilliseconds(from: wall) == UInt64(pause))
     }
 
     @Test(arguments: [SerialReply.Holding.serial(SerialNumber(1)), .nothing])

@@ -7,9 +7,6 @@ import Zones
 
 /// Sends NOTIFY messages on schedule and handles the replies. Belongs to one event loop.
 final class NotifyCore {
-    /// How often secondaries that are ahead or behind are asked for their serials.
-    private static let serialInterval = TimeAmount.seconds(5)
-
     private let secondaries: [TransferSettings.Secondary]
     private let admission: TransferAdmission
     private let store: ZoneStore
@@ -224,7 +221,8 @@ final class NotifyCore {
     /// Periodically queries the serials that are due, and those that are ahead of ours: there, the
     /// operator is advised to transfer the zone again, which no NOTIFY would show.
     private func askAgainLater() {
-        eventLoop.assumeIsolated().scheduleTask(in: Self.serialInterval) { [self] in
+        let pause = SerialRounds.pauseMilliseconds(from: WallClock.nowMilliseconds())
+        eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(Int64(pause))) { [self] in
             for (sent, question) in questions {
                 guard let serial = question.serial else { continue }
                 // One that has not told of keys for a whole interval counts as having none.

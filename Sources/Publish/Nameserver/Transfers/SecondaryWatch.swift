@@ -63,9 +63,12 @@ struct SecondaryWatch {
 
     /// Records a refused request for a zone.
     ///
-    /// - Parameter having: the serial that the client says it has.
+    /// - Parameters:
+    ///   - having: the serial that the client says it has.
+    ///   - isInRound: the request came while one of the `SerialRounds` was under way.
     mutating func refused(
-        _ refusal: TransferRefusal, of apex: DomainName, having: SerialNumber? = nil, now: Int64
+        _ refusal: TransferRefusal, of apex: DomainName, having: SerialNumber? = nil,
+        isInRound: Bool = false, now: Int64
     ) {
         let senders = senders(refusal.client, key: refusal.key)
         for index in senders {
@@ -77,7 +80,8 @@ struct SecondaryWatch {
         }
         guard senders.isEmpty else { return }
         for index in copies.indices {
-            copies[index][apex]?.refusedStranger(refusal, having: having, now: now)
+            copies[index][apex]?.refusedStranger(
+                refusal, having: having, isInRound: isInRound, now: now)
         }
     }
 

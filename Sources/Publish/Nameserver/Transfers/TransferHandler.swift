@@ -219,7 +219,10 @@ extension TransferHandler {
                 || query.type == RecordTypeNumber.axfr && transport.isStream,
             let apex = DomainName(wire: question.prefix(query.nameOctets))
         else { return }
-        admission.watching { $0.refused(refusal, of: apex, having: serial, now: $1) }
+        let isInRound = SerialRounds.isUnderWay(at: WallClock.nowMilliseconds())
+        admission.watching {
+            $0.refused(refusal, of: apex, having: serial, isInRound: isInRound, now: $1)
+        }
     }
 
     /// - Parameter cause: `nil` if the refusal cannot explain why a secondary lacks a zone that we

@@ -150,7 +150,9 @@ struct ZoneCopy {
 
     /// Records the refusal of an address that is no secondary's. A secondary with several addresses
     /// gives itself away by the serial in its IXFR, or by asking when it is notified.
-    mutating func refusedStranger(_ refusal: TransferRefusal, having: SerialNumber?, now: Int64) {
+    mutating func refusedStranger(
+        _ refusal: TransferRefusal, having: SerialNumber?, isInRound: Bool, now: Int64
+    ) {
         dueAt = min(dueAt, now)
         let former = suspected?.latest.client == refusal.client ? suspected : nil
         let namesSerial = having != nil && having == served
@@ -158,8 +160,9 @@ struct ZoneCopy {
         if namesSerial || isReaction && (having == nil || served == nil) {
             suspected = Self.adding(refusal, to: former, now: now)
             if namesSerial { suspected?.namesSerial = true }
-        } else if former?.namesSerial == false {
-            // Whoever asks all the time also asks just after a NOTIFY.
+        } else if former?.namesSerial == false, !isInRound, lag?.refusal == nil {
+            // Whoever asks all the time also asks just after a NOTIFY. But a secondary also reacts
+            // to other hosts, and one that is recognised may try again by itself.
             suspected = nil
         }
     }
