@@ -79,6 +79,7 @@ def one_prefix_stands_for_two_networks(lab: Lab) -> None:
     shop.start()
     shop.host.ip("address add 10.0.5.3/24 dev vmbr0")
     shop.add_container(shop.host, 102, "twin", "10.0.5.1")
+    lab.each(f"pipamctl network add lan {NETWORK}", [lab.leader, shop.host])
     shop.host.type(f"pipamctl site join - --separate {NETWORK}", paste=shop.invitation(lab.leader))
     for name in ("web1", "twin"):
         becomes(name, lambda name=name: lab.leader.dns.resolve(f"{name}.{DOMAIN}"), ["10.0.5.1"])
@@ -87,6 +88,9 @@ def one_prefix_stands_for_two_networks(lab: Lab) -> None:
     found = [lab.leader.ctl(*claim, "a"), lab.leader.ctl(*claim, "b"), shop.host.ctl(*claim, "c")]
     found.append(lab.leader.ctl(*claim, "d", "--site", "shop"))
     assert "".join(found).split() == ["10.0.5.2", "10.0.5.3", "10.0.5.4", "10.0.5.5"], found
+    release = "pipamctl address release lan --key c"
+    assert "ask a host there" in " ".join(lab.leader.run(release).split())
+    assert "10.0.5.4" in shop.host.run(release)
 
 
 @case(hosts=1, bare=True, slow=True)
