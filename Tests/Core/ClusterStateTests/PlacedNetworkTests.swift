@@ -35,4 +35,23 @@ import Testing
         #expect(lab.state.reservations(of: ScopedAddress(address)).isEmpty)
         #expect(lab.state.claim(on: ScopedAddress(address)) == nil)
     }
+
+    @Test func aFormerNameFollowsItsNetwork() throws {
+        var lab = try StateUnderTest()
+        let prefix = try #require(CIDR("10.0.5.0/24"))
+        let blue = try #require(RoutingDomain("blue"))
+        var network = Network(prefix)
+        network.name = "lan-shop"
+        network.bridges = ["vmbr1"]
+        lab.settings.networks = [network]
+        try lab.apply(.configure(lab.settings))
+        var state = lab.state
+        state.sites[.lone].networkNames["lan"] = ClaimPool(prefix)
+
+        var layout = SDNLayout()
+        layout.routingDomains = ["vmbr1": blue]
+        state.apply(SDNChange(layout: layout), at: .lone)
+
+        #expect(state.networks.pool(named: "lan") == ClaimPool(prefix, in: blue))
+    }
 }

@@ -189,6 +189,19 @@ import control_fixture
         #expect(status.wholeText.contains("  in step  "))
     }
 
+    @Test(arguments: [(true, "up to date"), (false, "in step")])
+    func everyViewCallsAProviderAlike(isTerminal: Bool, words: String) {
+        var provider = ListedProvider(name: "netbox", address: nil)
+        provider.status = .init(
+            name: "netbox", server: "", state: .inStep, owedEntries: 0, conflicts: 0)
+        let list = ProviderListAnswer(node: "pve1", isPaused: false, providers: [provider])
+        TableLayout.$current.withValue(TableLayout(width: 120, isTerminal: isTerminal)) {
+            #expect(list.text.contains("  \(words)  "))
+            let beside = Wording.states([EntryState(provider: "netbox", state: .inStep)])
+            #expect(beside == "netbox: \(words)")
+        }
+    }
+
     @Test func listsOfGuestsKeepTheTerminalSafe() async throws {
         let text = try await service.guests(GuestQuery()).text
         #expect(
