@@ -73,6 +73,19 @@ import Zones
         #expect(pending(test) == [1] && test.state.ipamGuest(id(1)) == nil)
     }
 
+    @Test func aDestroyedGuestIsPendingWhenAHostGetsItsAddress() throws {
+        var test = try test(level: Level.v090)
+        try test.configure { $0.graceSeconds = 600 }
+        try test.apply(.reportGuests([try test.report(1, nil, "10.0.0.5")]))
+        try test.apply(.reportGone([id(1)]))
+        try test.apply(done(1..<2, plannedAt: test.state.index))
+        #expect(pending(test).isEmpty)
+        let address = try #require(IPAddress("10.0.0.5"))
+        try test.apply(.reportHosts([Host(name: "pve9", addresses: [address])]))
+        let shown = test.state.ipamGuest(id(1))?.interfaces.first?.addresses.first
+        #expect(shown?.rival == "host pve9" && pending(test) == [1])
+    }
+
     /// The operator takes a guest's name for another record: the address needs another name there.
     @Test func whoeverLosesANameIsPending() throws {
         var test = try test()

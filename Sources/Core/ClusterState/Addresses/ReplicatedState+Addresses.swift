@@ -134,6 +134,6 @@ extension ReplicatedState {
     /// Follows a change of hosts or their links. IPAM servers give no guest a host's address.
     mutating func updateHostAddresses() {
         let changed = indexHostAddresses()
-        if rules.derivesAffectedOnly { markPendingForIPAM(changed.flatMap(guests(using:))) }
+        if rules.derivesAffectedOnly { markPendingForIPAM(changed.flatMap { guestAddresses[$0] }) }
     }
 }
