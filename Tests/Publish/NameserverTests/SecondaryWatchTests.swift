@@ -74,8 +74,8 @@ import Testing
     }
 
     private mutating func refuse(_ refusal: TransferRefusal) {
-        let isInRound = SerialRounds.isUnderWay(at: UInt64(now))
-        watch.refused(refusal, of: zone, isInRound: isInRound, now: now)
+        // `pass` has a round every five seconds.
+        watch.refused(refusal, of: zone, isInRound: seconds % 5 <= 2, now: now)
     }
 
     @Test mutating func oneThatSignsLagsOnlyIfItsSerialStandsStill() {
@@ -218,17 +218,28 @@ import Testing
         change(to: 2)
         pass(20) { if $0.seconds % 5 == 0 { $0.refuse(refusal) } }
         #expect(lag?.refusal == refusal)
-        // From now on it also tries by itself, at any moment.
         pass(600) { test in
-            if test.seconds % 7 == 0 { test.refuse(refusal) }
+            if test.seconds % 5 == 0 { test.refuse(refusal) }
             let lag = test.lag
             #expect(lag?.refusal == refusal)
         }
     }
 
-    @Test(arguments: [(0, 5_000), (1_234, 3_766), (4_400, 600), (4_999, 5_001)])
+    @Test(arguments: [10, 15, 30, 60])
+    mutating func aMonitorThatAsksDuringRoundsExplainsNoLag(period: Int64) {
+        change(to: 2)
+        let refusal = TransferRefusal(.notAllowed, client: stranger)
+        pass(3_600) { test in
+            if test.seconds % period == 1 { test.refuse(refusal) }
+            let lag = test.lag
+            #expect(lag?.refusal == nil)
+        }
+        #expect(lag != nil)
+    }
+
+    @Test(arguments: [(0, 5_500), (1_234, 4_266), (4_900, 600), (5_499, 5_501)])
     func allHostsHaveTheirRoundsTogether(now: Int, pause: Int) {
-        let wall = UInt64(1_800_000_000_000 + now)
+        let wall = UInt64(1_760_000_000_000 + now)
         #expect(SerialRounds.pauseMilliseconds(from: wall) == UInt64(pause))
     }
 

@@ -2,7 +2,8 @@
 /// clock, so that all hosts remind a secondary together. A secondary that one host reminds asks all
 /// its primaries, and the others could otherwise not tell it from a stranger who asks all the time.
 enum SerialRounds {
-    private static let intervalMilliseconds: UInt64 = 5_000
+    /// No round number, so that a monitor which asks on a schedule does not stay in step.
+    private static let intervalMilliseconds: UInt64 = 5_500
     /// How far a timer may be early, or another host's clock ahead.
     private static let earlyMilliseconds: UInt64 = 500
     /// How long the reminders of a round may take to cause a request.

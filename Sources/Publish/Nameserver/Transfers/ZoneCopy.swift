@@ -125,6 +125,7 @@ struct ZoneCopy {
             refusals = nil
             suspected = nil
         }
+        if hasSuspectIgnoredNotify(now: now) { suspected = nil }
         stall.answeredAt = now
         lag = lag(in: stall, now: now)
         let reminder = reminder(in: stall, now: now)
@@ -132,6 +133,12 @@ struct ZoneCopy {
         self.stall = stall
         dueAt = now
         return reminder
+    }
+
+    /// Whether a client that only its timing made suspect has let the last NOTIFY pass.
+    private func hasSuspectIgnoredNotify(now: Int64) -> Bool {
+        guard let suspected, !suspected.namesSerial, let notifiedAt else { return false }
+        return suspected.lastAt < notifiedAt && now - notifiedAt > Self.reactionMilliseconds
     }
 
     /// Whether a secondary that signs has kept its serial although ours has changed.
@@ -160,9 +167,9 @@ struct ZoneCopy {
         if namesSerial || isReaction && (having == nil || served == nil) {
             suspected = Self.adding(refusal, to: former, now: now)
             if namesSerial { suspected?.namesSerial = true }
-        } else if former?.namesSerial == false, !isInRound, lag?.refusal == nil {
-            // Whoever asks all the time also asks just after a NOTIFY. But a secondary also reacts
-            // to other hosts, and one that is recognised may try again by itself.
+        } else if former?.namesSerial == false, !isInRound {
+            // Whoever asks all the time also asks just after a NOTIFY. In a round, though, a
+            // secondary also reacts to other hosts.
             suspected = nil
         }
     }
