@@ -173,7 +173,7 @@ struct ClaimOperations: Sendable {
             released == nil
             ? await pool(of: settlement.key, called: request.subnet, beside: settlement.pool) : nil
         let hint = other.map {
-            let way = $0.subnet == settlement.pool.subnet ? "ask a host there" : "give this prefix"
+            let way = $0.subnet == settlement.pool.subnet ? "name its site" : "give this prefix"
             return "it has one in \($0.subnet), another site's network; to release that, \(way)"
         }
         return AddressReleaseAnswer(

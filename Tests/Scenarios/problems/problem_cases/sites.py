@@ -89,8 +89,8 @@ def one_prefix_stands_for_two_networks(lab: Lab) -> None:
     found.append(lab.leader.ctl(*claim, "d", "--site", "shop"))
     assert "".join(found).split() == ["10.0.5.2", "10.0.5.3", "10.0.5.4", "10.0.5.5"], found
     release = "pipamctl address release lan --key c"
-    assert "ask a host there" in " ".join(lab.leader.run(release).split())
-    assert "10.0.5.4" in shop.host.run(release)
+    assert "name its site" in " ".join(lab.leader.run(release).split())
+    assert "10.0.5.4" in lab.leader.run(f"{release} --site shop")
 
 
 @case(hosts=1, bare=True, slow=True)
