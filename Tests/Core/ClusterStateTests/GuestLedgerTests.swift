@@ -1,9 +1,10 @@
-import ClusterState
 import Inventory
 import Planning
 import Records
 import Testing
 import Zones
+
+@testable import ClusterState
 
 /// What is owed to IPAM servers.
 @Suite struct GuestLedgerTests {
@@ -84,6 +85,36 @@ import Zones
         try test.apply(.reportHosts([Host(name: "pve9", addresses: [address])]))
         let shown = test.state.ipamGuest(id(1))?.interfaces.first?.addresses.first
         #expect(shown?.rival == "host pve9" && pending(test) == [1])
+    }
+
+    @Test func aDestroyedGuestIsPendingWhenAnotherIsToGetItsAddress() throws {
+        var test = try test(level: Level.v090)
+        try test.configure { $0.graceSeconds = 600 }
+        try test.apply(.reportGuests([try test.report(1, nil, "10.0.0.5"), try test.report(2)]))
+        try test.apply(.reportGone([id(1)]))
+        try test.apply(done(1..<3, plannedAt: test.state.index))
+        let address = try #require(IPAddress("10.0.0.5"))
+        let report = try test.report(2) { $0.interfaces[0].nextAddresses = [address] }
+        try test.apply(.reportGuests([report]))
+        #expect(pending(test) == [1, 2])
+    }
+
+    @Test func aDestroyedGuestIsPendingWhenTheEntryAtItsAddressChanges() throws {
+        var test = try test(level: Level.v090)
+        try test.configure { $0.graceSeconds = 600 }
+        let address = ScopedAddress(try #require(IPAddress("10.0.0.5")))
+        let name = try StateUnderTest.name("web1.example.com")
+        func put(_ entry: ManualEntry, from former: ScopedAddress?) throws {
+            let edit = EntryEdit([.init(from: former, to: entry)], replaces: true)
+            try test.apply(.edit(.entries(edit.expecting(test.state))))
+        }
+        try put(ManualEntry(address, name: name), from: nil)
+        try test.apply(.reportGuests([try test.report(1, nil, "10.0.0.5"), try test.report(2)]))
+        try test.apply(.reportGone([id(1)]))
+        try test.apply(done(1..<3, plannedAt: test.state.index))
+        let mac = MACAddress("02:00:00:00:00:77")
+        try put(ManualEntry(address, name: name, mac: mac), from: address)
+        #expect(pending(test) == [1])
     }
 
     /// The operator takes a guest's name for another record: the address needs another name there.

@@ -68,7 +68,7 @@ import Zones
         let outcomes = StoredValues().differences(step.effect.outcomes, effect.outcomes)
         let stored = states.differences(withoutExpired(step.state), withoutExpired(full))
         return Array(stored.values) + outcomes.values
-            + unreportedGuests(in: step.state, after: before, against: full)
+            + unreportedGuests(in: step.state, after: before)
     }
 
     /// A guest forgets what has expired whenever it is derived.
@@ -82,16 +82,16 @@ import Zones
         return state
     }
 
-    /// The guests that an IPAM server should show differently, and that only the long way reports.
-    private static func unreportedGuests(
-        in state: ReplicatedState, after before: ReplicatedState, against full: ReplicatedState
-    ) -> [String] {
-        full.ipamLedgers.flatMap { name, ledger in
-            ledger.pending.filter { id, index in
-                state.ipamLedgers[name]?.pending[id] != index
+    /// The guests that an IPAM server should show differently, and that the step has not marked.
+    private static func unreportedGuests(in state: ReplicatedState, after before: ReplicatedState)
+        -> [String]
+    {
+        state.ipamLedgers.flatMap { name, ledger in
+            state.guests.keys.filter { id in
+                (ledger.pending[id] ?? 0) <= before.index
                     && state.ipamGuest(id) != before.ipamGuest(id)
             }
-            .map { "guest \($0.key.vmid) is not pending at \(name)" }
+            .map { "guest \($0.vmid) is not pending at \(name)" }
         }
     }
 

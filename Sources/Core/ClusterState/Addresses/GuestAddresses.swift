@@ -91,7 +91,8 @@ struct GuestAddresses: Sendable {
 }
 
 extension GuestEntry {
-    fileprivate var nextAddresses: Set<ScopedAddress> {
+    /// The addresses that it does not have yet, and gets at its next start.
+    var nextAddresses: Set<ScopedAddress> {
         guard goneAtSeconds == nil || isMissing else { return [] }
         return guest.interfaces.reduce(into: []) { addresses, interface in
             for address in interface.nextAddresses where !guest.has(address) {

@@ -133,7 +133,15 @@ extension ReplicatedState {
 
     /// Follows a change of hosts or their links. IPAM servers give no guest a host's address.
     mutating func updateHostAddresses() {
-        let changed = indexHostAddresses()
-        if rules.derivesAffectedOnly { markPendingForIPAM(changed.flatMap { guestAddresses[$0] }) }
+        markPendingForIPAM(usersOf: indexHostAddresses())
+    }
+
+    /// Marks the guests, living or not, that have addresses whose holder or name may have changed.
+    mutating func markPendingForIPAM(usersOf addresses: some Sequence<ScopedAddress>) {
+        guard rules.derivesAffectedOnly, !settings.ipamServers.isEmpty else { return }
+        for address in addresses {
+            let users = guestAddresses[address]
+            if users.count <= Self.sharingGuestLimit { markPendingForIPAM(users) }
+        }
     }
 }

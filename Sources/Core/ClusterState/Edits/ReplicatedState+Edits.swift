@@ -101,6 +101,7 @@ extension ReplicatedState {
                 entries.put(new, at: address)
                 // A guest there may share the entry's name.
                 markPendingForIPAM(guests(using: address))
+                markPendingForIPAM(usersOf: [address])
             case .overrides(let id, _, let new):
                 guard var entry = guests[id] else {
                     editDestroyed(id) { $0.overrides = new }

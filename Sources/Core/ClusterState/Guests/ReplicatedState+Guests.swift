@@ -256,6 +256,8 @@ extension ReplicatedState {
             markPendingForIPAM([id])
         }
         guestAddresses.replace(former, with: entry, as: id)
+        markPendingForIPAM(
+            usersOf: (former?.nextAddresses ?? []).symmetricDifference(entry?.nextAddresses ?? []))
         guestIndex.replace(former, with: entry, as: id)
         let isBack =
             rules.replay.probesDevices && former?.goneAtSeconds != nil

@@ -34,6 +34,8 @@ extension ReplicatedState {
             ids.formUnion(zones.guests(claiming: key.owner))
         }
         markPendingForIPAM(ids)
+        // Of guests that share an address, one that has a name for it is the holder.
+        markPendingForIPAM(usersOf: Set(ids.flatMap { guests[$0]?.usedAddresses ?? [] }))
     }
 
     /// Marks every guest as pending for servers that are new or have a new address. The approval of
