@@ -132,6 +132,10 @@ def restore(estate: Estate) -> None:
     host.run("pipamctl backup /run/backup")
     each("systemctl crash pipam", hosts)
     host.run(ANEW)
+    # An installation takes longer than the sites need to miss their leader.
+    for site in estate.joined:
+        for other in site.hosts:
+            wait(f"{other} has no leader", lambda h=other: not h.get("/v1/cluster").get("leader"))
     host.type("pipam reset --alone --yes-i-lost-the-others")
     wait("the restore", lambda: host.type("pipamctl restore /run/backup"))
     each(ANEW, [other for other in hosts if other is not host])
