@@ -92,6 +92,7 @@ SCENARIOS = [
     cluster("cluster_night", tiers=SHIPPED, seconds=110),
     script("cluster_owner", "--hosts 3 roll_back renumber_all split_off recover", seconds=150),
     script("cluster_owner-moved", "--hosts 2 --seeds 1-4 recover remove_after_move", tiers=LONG),
+    script("cluster_owner-rested", "--hosts 3 add_at_rest", tiers=LONG, seconds=90),
     script("cluster_owner-seeds", "--seeds 1-40", tiers=LONG, seconds=1800),
     script("cluster_owner-sites", "--hosts 1 --sites 1 join claims_at_once leave", seconds=60),
     script("cluster_owner-estates", "--sites 2 --seeds 1-12 --steps 8", tiers=LONG, seconds=1500),

@@ -1,3 +1,4 @@
+import Inventory
 import Proxmox
 import Testing
 
@@ -85,6 +86,27 @@ import Testing
         schedule.record(Self.ended())
         #expect(next(602, isQuiet: false) == .changes)
         #expect(next(1230, isQuiet: true) == .full)
+    }
+
+    @Test func aQuietLeaderReadsTheHostsWhenItsMembersChange() {
+        var schedule = schedule()
+        func isFull(at seconds: Int) -> Bool {
+            schedule.next(
+                at: start + .seconds(seconds), in: .cluster, hasWaiters: false, isQuiet: true
+            ) { false } == .full
+        }
+        schedule.shape.members[HostID("pve1", at: .lone)] = ["10.0.0.1:8553"]
+        #expect(isFull(at: 0))
+        schedule.record(Self.ended())
+        #expect(!isFull(at: 60))
+        schedule.shape.members[HostID("pve2", at: .lone)] = ["10.0.0.2:8553"]
+        #expect(isFull(at: 65))
+        schedule.shape.members[HostID("pve2", at: .lone)] = ["10.0.0.22:8553"]
+        #expect(!isFull(at: 67), "one is under way")
+        schedule.record(Self.ended())
+        #expect(isFull(at: 69))
+        schedule.record(Self.ended())
+        #expect(!isFull(at: 74))
     }
 
     @Test func theListIsLeftToWhoeverReportsOnChanges() {

@@ -33,6 +33,47 @@ import Testing
         #expect(!cluster.asked.contains { $0.contains("/qemu/100") || $0.contains("/qemu/200") })
     }
 
+    @Test func aNewLeaderReportsNoHostsThatItReadBefore() throws {
+        var cluster = try VM.cluster()
+        _ = try cluster.collect(.full, in: .only(["pve1"]), list: Self.list)
+        try cluster.status(["pve1": true, "pve2": true, "pve3": true, "pve4": true])
+        let leading = CollectionScope.allBut(["pve2", "pve4"])
+        #expect(try cluster.collect(.changes, in: leading, list: Self.list).hosts == [])
+        #expect(try cluster.collect(.full, in: leading, list: Self.list).hosts.count == 4)
+        #expect(try cluster.collect(.changes, in: .cluster, list: Self.list).hosts.count == 4)
+    }
+
+    @Test(arguments: [(held: "/access/permissions", hosts: 3), (held: "/cluster/status", hosts: 0)])
+    func aNewLeaderReportsTheHostsThatAFullCollectionUnderWayHasRead(held: String, hosts: Int)
+        throws
+    {
+        var cluster = try VM.cluster()
+        _ = try cluster.collect(.full, in: .only(["pve1"]), list: Self.list)
+        cluster.held = [held]
+        let list = try #require(ResourceList(try Fixture.json(Self.list)))
+        cluster.collector.begin(
+            .full, in: .only(["pve1"]), list: list, known: [:], now: cluster.now)
+        cluster.run()
+        #expect(!cluster.collector.finish(isLate: false).endsFullCollection)
+        #expect(try cluster.collect(.changes, in: .cluster, list: Self.list).hosts.count == hosts)
+    }
+
+    @Test func aNewLeaderTakesNoAddressesFromANetworkOfItsEarlierTerm() throws {
+        var cluster = try VM.cluster()
+        func partlySeen(isOnline: Bool) throws -> Set<String> {
+            try cluster.status(["pve1": true, "pve2": isOnline])
+            for name in ["pve1", "pve2"] {
+                try cluster.answer("/nodes/\(name)/network", fixture: "nodes_network")
+            }
+            return try cluster.collect(.full, list: Self.list).partlySeenHosts
+        }
+        #expect(try partlySeen(isOnline: true) == [])
+        #expect(try partlySeen(isOnline: false) == [])
+        _ = try cluster.collect(.full, in: .only(["pve1"]), list: Self.list)
+        #expect(try partlySeen(isOnline: false) == ["pve2"])
+        #expect(try partlySeen(isOnline: true) == [])
+    }
+
     @Test func whoMovedAwayIsNoLongerPolledAndNotGone() throws {
         var cluster = try VM.cluster()
         _ = try cluster.collect(.full, in: .only(["pve1"]), list: Self.list)

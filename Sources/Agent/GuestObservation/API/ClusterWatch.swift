@@ -85,19 +85,16 @@ package struct ClusterWatch: Sendable {
         await checkToken(&progress)
         // Reported after the first collection: until then, a restored state is busy with its zones.
         var restored = await stateStore.read { Set($0.guests.keys) }
-        var level = await stateStore.read(\.level)
         while !Task.isCancelled {
-            // At a higher level the cluster stores more of each guest.
-            let former = level
-            level = await stateStore.read(\.level)
             let started = ContinuousClock.now
             let assignment = await assignment()
+            progress.schedule.shape = await clusterShape(for: assignment)
             await source.leave(host.containersWithAddresses(at: started))
             await source.expectChanges(of: host.drainVMsToPoll())
             if host.drainHasMissingGuests() { progress.schedule.hasMissingGuests = true }
             let depth = progress.schedule.next(
                 at: started, in: assignment.scope,
-                hasWaiters: requests.hasWaiters || level != former
+                hasWaiters: requests.hasWaiters
                     || progress.waiters.needsRepeat(in: assignment.scope),
                 isQuiet: host.isQuiet(in: assignment.scope, at: started)
             ) { !assignment.isLeader && requests.canSkipGuestList(at: started) }
@@ -120,6 +117,15 @@ package struct ClusterWatch: Sendable {
         }
         progress.waiters.adoptCallers(from: requests, in: .cluster)
         progress.waiters.resumeAll("the agent is stopping or reloading")
+    }
+
+    private func clusterShape(for assignment: WatchAssignment) async -> PollSchedule.ClusterShape {
+        await stateStore.read { state in
+            let members = assignment.isLeader ? state.members(at: proposer.site) : []
+            return PollSchedule.ClusterShape(
+                level: state.level,
+                members: Dictionary(members.map { ($0.host, $0.addresses) }, uniquingKeysWith: +))
+        }
     }
 
     /// Resumes the callers that wait for a full collection, or triggers another poll if its result

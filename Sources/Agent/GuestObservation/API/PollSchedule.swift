@@ -1,3 +1,4 @@
+import Inventory
 import Proxmox
 
 /// Decides when to read guests from Proxmox, and how many of them. It has no clock: times are
@@ -8,6 +9,14 @@ import Proxmox
 /// Between two readings of the list, and while another member reports changes in it, only guests
 /// that are due are read.
 struct PollSchedule {
+    /// What no observer reports of the cluster, but changes the result of a full collection.
+    struct ClusterShape: Equatable {
+        /// At a higher level the cluster stores more of each guest.
+        var level: UInt32 = 0
+        /// The addresses of the members whose hosts this node reports; only a leader has any.
+        var members: [HostID: [String]] = [:]
+    }
+
     /// How many octets of the list are read in a second at most: with more guests, the list is read
     /// less often. 10,000 guests take 3 MiB.
     static let listOctetsPerSecond = 2.0 * 1024 * 1024
@@ -35,6 +44,9 @@ struct PollSchedule {
     var hasMissingGuests = false
     /// The API has a problem that fails `pipam health`.
     var hasProblem = false
+    /// When this changes, a full collection follows, however quiet the host is.
+    var shape = ClusterShape()
+    private var shapeAtLastFull = ClusterShape()
 
     init(quickInterval: Duration, fullInterval: Duration, now: ContinuousClock.Instant) {
         self.quickInterval = quickInterval
@@ -77,9 +89,11 @@ struct PollSchedule {
         defer { self.scope = scope }
         let isFullDue =
             now >= (nextRecheck ?? (isQuiet ? nextFull + Self.quietHostExtraDelay : nextFull))
-        if fullCollectionStart == nil, isFullDue || hasWaiters || hasMissingGuests {
+        let isOutdated = hasMissingGuests || shape != shapeAtLastFull
+        if fullCollectionStart == nil, isFullDue || hasWaiters || isOutdated {
             fullCollectionStart = now
             lastFull = now
+            shapeAtLastFull = shape
             hasMissingGuests = false
             nextList = now + listInterval
             return .full

@@ -4,6 +4,8 @@ import Inventory
 struct Topology {
     /// Each node's network, by the node's name, as last read.
     var networks: [String: NodeNetwork] = [:]
+    /// The nodes whose networks were read too long ago to give their addresses.
+    var outdatedNetworks: Set<String> = []
     var sdn = SDN()
     /// The configured routing domains (VRFs), keyed by bridge, vnet or SDN zone.
     let routingDomains: [String: RoutingDomain]
@@ -31,7 +33,7 @@ struct Topology {
     }
 
     /// The hosts of which only the address of their name is certain: their interfaces were not
-    /// read, have changes that are not applied, or are hidden from the token.
+    /// read lately, have changes that are not applied, or are hidden from the token.
     func partlySeenHosts(_ status: ClusterStatus) -> Set<String> {
         let hosts = status.nodes.filter { name, node in
             guard let network = liveNetwork(of: name) else { return true }
@@ -42,7 +44,7 @@ struct Topology {
     }
 
     private func liveNetwork(of name: String) -> NodeNetwork? {
-        networks[name].flatMap { $0.isStaged ? nil : $0 }
+        networks[name].flatMap { $0.isStaged || outdatedNetworks.contains(name) ? nil : $0 }
     }
 
     private func addresses(of name: String, known: IPAddress?) -> [IPAddress] {

@@ -152,6 +152,7 @@ extension Collector {
             return
         }
         let known = topology.networks[node]
+        if !network.isStaged { topology.outdatedNetworks.remove(node) }
         // If there are changes that are not applied, what was read before them still holds.
         guard known != network, known == nil || !network.isStaged else { return }
         topology.networks[node] = network

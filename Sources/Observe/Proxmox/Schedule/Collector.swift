@@ -175,10 +175,17 @@ struct Collector {
     }
 
     private mutating func beginCycle(_ depth: CollectionDepth, _ scope: CollectionScope) {
+        if scope.includesHosts, !cycle.scope.includesHosts { doubtHosts() }
         // Answers that arrived since the last one finished are part of this one.
         cycle.depth = depth
         cycle.scope = scope
         cycle.failure = nil
+    }
+
+    /// Stops reporting hosts from earlier answers, since another leader may have had newer ones.
+    private mutating func doubtHosts() {
+        if survey?.hasStatus != true { status = nil }
+        topology.outdatedNetworks = Set(topology.networks.keys.filter { !cycle.scope.contains($0) })
     }
 
     /// Queues the next call for each guest that is due.

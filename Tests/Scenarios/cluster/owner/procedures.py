@@ -28,6 +28,23 @@ def add(site: Site) -> None:
     site.install()
 
 
+@procedure(most=0)
+def add_at_rest(site: Site) -> None:
+    """For three hosts. After half a minute without a change, agents seldom ask Proxmox."""
+
+    def servers() -> list[str]:
+        return sorted(site.hosts[0].dns.resolve(DOMAIN, "NS"))
+
+    stays("the name servers stay", servers, servers(), seconds=45)
+    site.install()
+    site.await_health()
+    before, leader = servers(), site.leader()
+    site.type(leader, "systemctl restart pipam")
+    site.leader()
+    wait("DNS answers again", servers)
+    stays("the next leader keeps the new host", servers, before, seconds=10)
+
+
 @procedure(least=2)
 def leave(site: Site) -> None:
     host = site.any_host()
